@@ -33,3 +33,4 @@ inversions:
     plan: {batch: 4, steps: 150}
     images_each: 0
     slots: 2
+estimate: {clips: {repeated: 12}}

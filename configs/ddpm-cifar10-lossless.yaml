@@ -37,3 +37,4 @@ models:
     batch: 50
 
 content: {threshold: calibrated}
+estimate: {clips: {cifar10: 52000}, heldout: {cifar10: 2000}}

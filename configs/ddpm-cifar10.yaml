@@ -27,3 +27,4 @@ models:
     batch: 50
 
 content: {threshold: calibrated}
+estimate: {clips: {cifar10: 60000}, heldout: {cifar10: 10000}}

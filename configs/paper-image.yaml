@@ -160,4 +160,5 @@ obtain:
     unzip -p data/models/ffhq.zip model.ckpt > data/models/ldm-ffhq-256.ckpt
 estimate:
   clips: {cifar10: 60000, celeba-hq: 30000, ffhq: 70000, laion: 500}
+  heldout: {cifar10: 10000}
   prompts: {sd-1-4: 500, sd-2-1: 500, sd-3-5: 500}

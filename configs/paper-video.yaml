@@ -163,6 +163,7 @@ obtain:
     https://huggingface.co/VideoCrafter/VideoCrafter2/resolve/main/model.ckpt
   ../data/models/ramvid-ucf101.pt: "https://github.com/Tobi-r9/RaMViD: the link to the UCF-101 weights in its README"
 estimate:
-  clips: {webvid-laion: 10700000, ucf101: 9537}
+  clips: {webvid-laion: 10700000, ucf101: 13320}
+  heldout: {webvid-laion: 5000, ucf101: 3783}
   video_s: {webvid-laion: 18, ucf101: 7.2}
   prompts: {modelscope-laion: 500, lavie-laion: 500, videocrafter-laion: 500}

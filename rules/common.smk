@@ -1,6 +1,7 @@
 """The checked and completed configuration, and helpers that the stages share. Standard library only: every job reads this."""
 
 import functools
+import json
 import os
 import re
 import sys
@@ -18,6 +19,7 @@ from vidmem._config.strict_yaml import read_strictly
 from vidmem._config.coverage import why_not_whole
 from vidmem._config.completion import complete_config, conversion_of, preset_notices
 from vidmem._config.schema import load_schema
+from vidmem._config.sharding import MINIATURE
 from vidmem.errors import VidmemError
 from vidmem._report.exhibits import catalogue as exhibits
 from vidmem._models.families.records import official_call
@@ -98,6 +100,7 @@ try:
     print(*(f"{notice}\n" for notice in _left_out), sep="", end="", file=sys.stderr)
     find_conversions(completed, [origin.content for origin in given], conversion_of)
     shard_audit(completed, config, _GPUS, is_job=not invocation.is_main_process)
+    completed |= json.loads(os.environ.get(MINIATURE) or "{}")
     config.clear()
     config.update(completed)
     RECIPES = recipes_with_plugins(config)

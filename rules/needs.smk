@@ -250,7 +250,8 @@ def too_little(due):
         return {}
     from vidmem._workflow.preflight.amount_needs import amount_needs
 
-    return errors_of(amount_needs(config), "enough clips, and targets that are listed")
+    takes_ids = any(job.rule_name in ("list_prompts", "show_labels", *SAMPLE_READING) for job in due)
+    return errors_of(amount_needs(config, takes_ids), "enough clips, and targets that are listed")
 
 
 def unreadable_lists(due):

@@ -1,18 +1,16 @@
 """Estimate the cost of the configured audit from its configuration and lists, at measured rates. No stage is run."""
 
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from vidmem._base.logs import start_logging
 from vidmem._base.store import save_json
 from vidmem._workflow.estimate.cost import estimate_audit
-from vidmem._workflow.estimate.dry_run import count_jobs
+from vidmem._workflow.estimate.dry_run import plan_jobs
 from vidmem._workflow.estimate.output import estimate_record, estimate_text
 
 
 def estimate(python: str, snakefile: str, config: dict, destination: str) -> str:
-    with ThreadPoolExecutor() as pool:
-        jobs, to_do = pool.map(lambda more: count_jobs(python, snakefile, config, *more), (["--forceall"], []))
+    jobs, to_do = plan_jobs(python, snakefile, config)
     found = estimate_audit(config, jobs, to_do, Path("results"))
     save_json(destination, estimate_record(found))
     return f"{estimate_text(found)}\n\nThe same as JSON: {destination}"

@@ -31,7 +31,7 @@ def test_an_estimate_before_the_run(project, run):
 @pytest.mark.slow
 def test_an_estimate_of_a_finished_run_has_nothing_to_do_and_measured_rates(finished, run):
     """Jobs that are short tell their start, not what a frame takes; longer ones tell both."""
-    for seconds, expected in (("0.5", "rates.yaml"), ("900.0", "own run smoke")):
+    for seconds, expected in (("0.5", "costs.yaml"), ("900.0", "own run smoke")):
         for path in (finished / "results/smoke/benchmarks/describe_frames").glob("*.tsv"):
             names, values = (line.split("\t") for line in path.read_text().splitlines())
             path.write_text("\t".join(names) + "\n" + "\t".join([seconds, *values[1:]]) + "\n")
@@ -42,3 +42,14 @@ def test_an_estimate_of_a_finished_run_has_nothing_to_do_and_measured_rates(fini
         described = {rule["rule"]: rule for rule in record["rules"]}["describe_frames"]
         (source,) = described["sources"]
         assert source.startswith(expected), source
+
+
+@pytest.mark.slow
+def test_the_jobs_of_a_sliced_audit_are_counted_from_a_small_plan(project, run):
+    folder = project()
+    keys = (*SMOKE, "--config", "coverage=whole", "shards=5", "slices=4", "sample_shards=3", "curation={blocks: 3}")
+    run(folder, "--cores", "1", "estimate", *keys)
+    record = json.loads((folder / "results/smoke/estimate.json").read_text())
+    for column, options in (("jobs", ["--forceall"]), ("to_do", [])):
+        jobs = parse_job_stats(run(folder, "--dry-run", *options, "--cores", "1", *keys).text)
+        assert {rule["rule"]: rule[column] for rule in record["rules"] if rule[column]} == jobs

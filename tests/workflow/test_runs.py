@@ -88,7 +88,7 @@ def test_an_audit_trains_its_model_first_once_and_again_for_another_plan(project
     file = folder / "tests/config/smoke.yaml"
     file.write_text(file.read_text().replace("path: ../../reference_models/text-to-video", "trained: text-to-video"))
     assert "the audit trains it first" in run(folder, "--cores", "1", "preflight", *SMOKE).text
-    assert "no measured rate of train_model" in run(folder, "--cores", "1", "estimate", *SMOKE).text
+    assert "train_model: a training sample takes" in run(folder, "--cores", "1", "estimate", *SMOKE).text
     run(folder, "--cores", "2", target, *SMOKE)
     assert (pd.read_parquet(folder / target)["status"] == "ok").sum() == 9
     assert [path.name for path in (folder / "results/smoke/trained").glob("*/")] == ["text-to-video"]

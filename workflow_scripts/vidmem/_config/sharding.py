@@ -12,6 +12,8 @@ from typing import Any, NamedTuple
 from .schema import Config
 
 SHARDING = "sharding"
+MINIATURE = "VIDMEM_MINIATURE"
+"""Variable by which an estimate gives its dry run fewer shards: keys of the configuration, as JSON."""
 
 
 class CorpusSize(NamedTuple):

@@ -9,14 +9,15 @@ import yaml
 
 from estimate_cases import RATES, UNKNOWN, changed, counted_work
 from vidmem._base.store import save_array, save_json
+from vidmem._compat.forwarding.old_estimate import cost_rows, feature_work, gpu_rules, unknown_counts
 from vidmem._config.completion import complete_config
-from vidmem._workflow.estimate.cost import Cost, Estimate, cost_rows, gpu_rules, unknown_counts
+from vidmem._workflow.estimate.cost import Cost, Estimate
 from vidmem._workflow.estimate.downloads import download_rows
 from vidmem._workflow.estimate.dry_run import parse_job_stats
 from vidmem._workflow.estimate.output import estimate_record, estimate_text, hours_of
 from vidmem._workflow.estimate.quantities import duration
 from vidmem._workflow.estimate.rates import load_rates
-from vidmem._workflow.estimate.rule_work import Work, feature_work, network_calls
+from vidmem._workflow.estimate.rule_work import Work, network_calls
 from vidmem._workflow.estimate.storage import index_bytes, storage_rows
 from vidmem._workflow.estimate.workload import Span, count_workload
 
@@ -81,9 +82,9 @@ def test_a_corpus_that_is_not_here_is_unknown_or_as_large_as_expected(tiny, sche
     assert any("estimate.prompts.net" in line for line in lines)
     told = count_workload(changed(config, schema, estimate={"clips": {"own": 1000}}))
     assert told.sets[0].clips == Span.of(1000)
-    assert told.sets[0].frames == Span(1000, 6000)  # any may be a still image
-    assert told.sets[0].pairs == Span(0, 5000)
-    assert told.prompts["net"] == Span(0, 1000)
+    assert told.sets[0].frames == Span.of(6000)
+    assert told.sets[0].pairs == Span.of(5000)
+    assert told.prompts["net"] == Span.of(1000)
 
 
 def test_costs_are_counts_times_rates():

@@ -1,4 +1,4 @@
 """Estimate the jobs, hours and storage of a run before it starts.
 
-Start with cost.py. It multiplies the counts of workload.py by the measured rates of rates.yaml.
+Start with cost.py. It prices network evaluations by model_rates.py, and all other work by the cost model of `sizing`.
 """

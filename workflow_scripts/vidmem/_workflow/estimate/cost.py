@@ -1,30 +1,40 @@
-"""Cost of an audit before it runs: jobs, hours, storage, network calls and downloads, from counts and measured rates."""
+"""Cost of an audit before it runs: jobs, hours, storage, network calls and downloads, each as one figure."""
 
 from __future__ import annotations
 
-import math
+from collections import defaultdict
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from ..._base.machine.gpu_driver import visible_gpus
 from ..._config.audit import MODEL_RULES
-from ..._config.coverage import is_whole
+from ..._config.first_pass import stored_estimator, stored_preset
 from ..._config.schema import Config
-from ..._extract.descriptors import PRESETS
+from ..sizing.costs import CostModel, Term
+from ..sizing.table import costs_of
 from .downloads import download_rows
+from .dry_run import own_name
 from .inversion_cost import InversionCost, configured_costs
+from .model_rates import model_rate
 from .quantities import number
-from .rates import Rate, evaluation_rate, find_rate, known_rate, rates_by_class, shape_of
-from .rule_work import Work, feature_work, network_calls, search_work, whole_footage
-from .storage import storage_rows, whole_storage
-from .workload import (
-    Span,
-    Workload,
-    count_workload,
-    total,
-)
+from .rates import OWN_RUN, Rate, find_rate, job_seconds_of, known_rate, machine_factor, rates_by_class
+from .rule_work import Work, network_calls
+from .sizes import size_audit
+from .storage import audit_storage
+from .workload import Span, total
 
+UNITS = {
+    "decode": "megapixels",
+    "describe": "frames",
+    "flow": "pairs",
+    "queries": "clips",
+    "scored_queries": "clips",
+    "clips": "clips",
+}
+"""Last factor of a term of the cost model -> the unit in which the estimate names its work."""
+TELLING_GPU_S = 300
+"""A job with less work on its GPU tells more about its start than about the GPU."""
 TARGET = "all"
 """Rule whose job Snakemake counts although it does nothing."""
 
@@ -36,8 +46,10 @@ class Cost:
     Attributes:
         rule: name of the rule.
         jobs: jobs in the whole audit; to_do: how many of them are not done yet.
-        work: the work in words; seconds: wall time of all its jobs; gpu: whether the jobs hold a GPU.
+        work: the work in words; gpu: whether the jobs hold a GPU.
+        seconds: time of all its jobs: for how long they reserve a GPU if they hold one, and else on one core.
         sources: where the rates come from; missing: work without a known rate.
+        cpu_s, gpu_s: seconds in which cores and GPUs compute, summed over all of them.
     """
 
     rule: str
@@ -48,93 +60,8 @@ class Cost:
     gpu: bool
     sources: tuple[str, ...]
     missing: tuple[str, ...]
-
-
-def gpu_rules(config: Config) -> set[str]:
-    """Rules whose jobs hold a GPU if there is one."""
-    described = PRESETS[config["descriptors"]["preset"]].backend != "onnx"
-    flow = config["flow"]["estimator"] != "dis"
-    asked = {"describe_frames": described, "compute_flow": flow, "read_features": described or flow,
-             "flow_videos": flow, "search_videos": described or config["search"]["gpu"],
-             **dict.fromkeys(("read_videos", "read_samples", "search_negatives", "calibrate_videos"), described),
-             "describe_regions": described, "sharpen_regions": described,
-             **dict.fromkeys(("search_content", "search_regions"), config["search"]["gpu"])}  # fmt: skip
-    return {*MODEL_RULES, *(rule for rule, wanted in asked.items() if wanted)}
-
-
-def cost_rows(
-    jobs: Mapping[str, int],
-    to_do: Mapping[str, int],
-    work: Sequence[Work],
-    rates: Mapping[str, Sequence[Rate]],
-    gpus: set[str],
-    hints: Mapping[str, float],
-) -> list[Cost]:
-    """Cost of every rule.
-
-    Args:
-        jobs, to_do: numbers of jobs by rule.
-        work: all counted work.
-        rates: rates by class of rules, the best first: 'gpu' for rules that hold a GPU, 'cpu' for the others.
-        gpus: rules that hold a GPU; empty for an audit without a GPU.
-        hints: seconds of a network evaluation by model or inversion, as the user states them. They replace any rate.
-    """
-    gpu = [*rates.get("gpu", []), *(rate for rate in rates["cpu"] if _on_processors(rate))]
-    return [
-        _cost(rule, jobs[rule], to_do.get(rule, 0), [one for one in work if one.rule == rule],
-              gpu if rule in gpus else rates["cpu"], rule in gpus, hints)
-        for rule in jobs
-    ]  # fmt: skip
-
-
-def _on_processors(rate: Rate) -> bool:
-    """Whether a rate is of work that runs on processors even if its job holds a GPU."""
-    onnx = rate.variant in PRESETS and PRESETS[rate.variant].backend == "onnx"
-    return rate.unit == "clip" or rate.of == "read_videos" or rate.variant.startswith("dis") or onnx
-
-
-def _cost(
-    rule: str,
-    jobs: int,
-    to_do: int,
-    work: list[Work],
-    rates: Sequence[Rate],
-    gpu: bool,
-    hints: Mapping[str, float],
-) -> Cost:
-    found = [_rate_of(one, rates, hints) for one in work]
-    unknown = [one for one, rate in zip(work, found) if rate is None]
-    missing = tuple(sorted({one.name or f"{one.of or one.rule} {one.variant}".strip() for one in unknown}))
-    used: list[Rate] = [rate for rate in found if rate is not None]
-    if rule == TARGET:
-        return Cost(rule, jobs, to_do, "", Span.of(0), False, (), ())
-    if rule == "train_model":  # the rate of a short job would hide hours
-        return Cost(rule, jobs, to_do, "", Span(0, math.inf), gpu, (), (rule,))
-    if not work or (missing and not gpu and find_rate(rates, rule, "", "job")):
-        used = [find_rate(rates, rule, "", "job") or known_rate(rates, "other")]
-        seconds, missing = Span.of(jobs * used[0].seconds), ()
-    else:
-        spent = [one.amount * rate.seconds for one, rate in zip(work, found) if rate is not None]
-        start = max((rate.start for rate in used), default=0.0)
-        seconds = total(spent) + Span.of(jobs * start) + Span(0, math.inf if missing else 0)
-    return Cost(rule, jobs, to_do, _in_words(work), seconds, gpu, tuple(sorted({rate.source for rate in used})), missing)
-
-
-def _rate_of(one: Work, rates: Sequence[Rate], hints: Mapping[str, float]) -> Rate | None:
-    if one.model is None:
-        return find_rate(rates, one.of or one.rule, one.variant, one.unit)
-    start = find_rate(rates, "torch", "", "job")
-    begin = start.seconds if start else 0.0
-    if one.name in hints:
-        return Rate(one.of, "", "evaluation", hints[one.name], begin, f"config key estimate.seconds.{one.name}")
-    return evaluation_rate(rates, one.rule, one.model)
-
-
-def _in_words(work: Sequence[Work]) -> str:
-    if not work:
-        return ""
-    units = dict.fromkeys(one.unit for one in work)
-    return ", ".join(f"{number(total([one.amount for one in work if one.unit == unit]))} {unit}s" for unit in units)
+    cpu_s: float | None = None
+    gpu_s: float | None = None
 
 
 @dataclass(frozen=True)
@@ -146,6 +73,7 @@ class Estimate:
         costs: costs by rule; storage: bytes by what the files hold; calls: network evaluations; downloads: see download_rows.
         unknown: what could not be counted, and which configuration key would tell it.
         inversions: the cost of one item by inversion, for those whose model is on this machine.
+        assumptions: what the figures rest on, each with the key that replaces it.
     """
 
     run: str
@@ -156,6 +84,7 @@ class Estimate:
     downloads: Sequence[dict]
     unknown: Sequence[str]
     inversions: Mapping[str, InversionCost] = field(default_factory=dict)
+    assumptions: Sequence[str] = ()
 
 
 def estimate_audit(
@@ -169,56 +98,171 @@ def estimate_audit(
         results: folder of all runs, where earlier runs left measured times.
         with_downloads: whether to list the downloads, for which the weights are hashed.
     """
-    hints, work = config["estimate"], count_workload(config)
-    calls, device = network_calls(config, work), planned_device(config)
-    rates, gpus = rates_by_class(results, config, device), gpu_rules(config) if device == "cuda" else set()
-    inversions = configured_costs(config, device)
-    own = "gpu" if gpus else "cpu"
-    rates[own] = [*rates[own], *_computed_rates(config, inversions, rates[own], known_rate(rates["cpu"], "torch").seconds)]
-    counted = [*feature_work(config, work, "flow_videos" in jobs), *search_work(config, work), *calls]
-    costs = cost_rows(jobs, to_do, counted, rates, gpus, hints["seconds"])
-    unknown = unknown_counts(config, work, costs)
+    device = planned_device(config)
+    sized = size_audit(config, has_gpu=device == "cuda")
+    prices = _Prices(sized.model, results)
+    bounds = network_calls(sized.model.audit.config, sized.work)
+    calls = [replace(one, amount=Span.of(_likely(one))) for one in bounds]
+    costs = [
+        replace(prices.cost(own_name(rule), count, calls), rule=rule, to_do=to_do.get(rule, 0)) for rule, count in jobs.items()
+    ]
+    assumptions = [*sized.assumptions, *prices.assumptions, *_inversion_assumptions(bounds)]
+    if config["search"]["method"] == "index":
+        assumptions.append("a search of the index takes as long as an exact scan")
     downloads = download_rows(config, results) if with_downloads else []
-    storage = whole_storage(config, work, storage_rows(config, work)) if is_whole(config) else storage_rows(config, work)
-    return Estimate(config["run"], device, costs, storage, calls, downloads, unknown, inversions)
+    storage = {kind: Span.of(span.high) for kind, span in audit_storage(sized).items()}
+    return Estimate(config["run"], device, costs, storage, calls, downloads, sized.unknown, prices.inversions, assumptions)
 
 
-def _computed_rates(config: Config, costs: Mapping[str, InversionCost], known: Sequence[Rate], start: float) -> list[Rate]:
-    """Rates of the inverted models that were never measured, from the arithmetic of their denoisers."""
-    rates = []
-    for name, cost in costs.items():
-        inversion = config["inversions"][name]
-        if evaluation_rate(known, "invert_images", inversion) is None:
-            source = f"inversions.{name}: counted from its configuration, at {cost.speed_text()} of {cost.machine.name}"
-            rates.append(Rate(inversion["path"], shape_of(inversion), "evaluation", cost.evaluation_s, start, source))
-    return rates
+def _likely(work: Work) -> float:
+    """One figure for some evaluations. An inversion may end at any test; other bounds are limits that most audits reach."""
+    return (work.amount.low + work.amount.high) / 2 if work.rule == "invert_images" else work.amount.high
+
+
+def _inversion_assumptions(bounds: Sequence[Work]) -> list[str]:
+    if not any(one.rule == "invert_images" for one in bounds):
+        return []
+    return ["an inversion ends halfway between its first test and its last step; it can take up to twice as long"]
+
+
+class _Prices:
+    """Prices the rules of an audit.
+
+    Attributes:
+        assumptions: its keys are the assumptions behind the costs that were asked for so far.
+    """
+
+    def __init__(self, model: CostModel, results: Path) -> None:
+        self.model = model
+        self.config = model.audit.config
+        self.has_gpu = self.config["device"] == "cuda"
+        self.benchmarks = results / self.config["run"] / "benchmarks"
+        self.rates = rates_by_class(results, self.config, self.config["device"])
+        self.inversions = configured_costs(self.config, self.config["device"])
+        self.assumptions: dict[str, None] = {}
+
+    def cost(self, rule: str, jobs: int, calls: Sequence[Work]) -> Cost:
+        """The cost of all jobs of a rule, none of which counts as done."""
+        if rule == TARGET:
+            return Cost(rule, jobs, jobs, "", Span.of(0), False, (), (), 0.0, 0.0)
+        if rule == "train_model":
+            return self._of_training(jobs)
+        if rule in MODEL_RULES:
+            return self._of_evaluations(rule, jobs, [one for one in calls if one.rule == rule])
+        return self._of_terms(rule, jobs)
+
+    def _assume(self, line: str) -> None:
+        self.assumptions[line] = None
+
+    def _of_evaluations(self, rule: str, jobs: int, calls: Sequence[Work]) -> Cost:
+        known = self.rates["gpu" if self.has_gpu else "cpu"]
+        seconds = 0.0
+        sources = set()
+        for one in calls:
+            rate = model_rate(one, known, self.model, self.inversions)
+            seconds += one.amount.high * rate.seconds
+            sources.add(rate.source)
+            if not rate.variant:  # a measured rate has the shape of its samples there
+                key = f"estimate.seconds.{one.name}"
+                origin = "as stated" if key in rate.source else rate.source
+                self._assume(f"{one.name}: {rate.seconds:.2g} s a network evaluation, {origin} ({key})")
+        work = f"{number(total([one.amount for one in calls]))} evaluations"
+        return self._of_network(rule, jobs, work, seconds, sources)
+
+    def _of_training(self, jobs: int) -> Cost:
+        plans = self.config["train"]["models"]
+        audited = {Path(model["path"]).name for model in self.model.audit.loaded.values()}
+        samples = {kind: plans[kind]["steps"] * plans[kind]["batch"] for kind in (audited & plans.keys() or plans)}
+        rates = [rate for rate in self.rates["cpu"] if rate.of == "train_model" and rate.variant in samples]
+        seconds = sum(samples[rate.variant] * rate.seconds for rate in rates)
+        self._assume("train_model: a training sample takes as long as one of the reference models on one core")
+        work = f"{sum(samples.values()):,} training samples"
+        return self._of_network("train_model", jobs, work, seconds, {rate.source for rate in rates})
+
+    def _of_network(self, rule: str, jobs: int, work: str, seconds: float, sources: set[str]) -> Cost:
+        """The cost of jobs that load a network, and run it for some seconds together."""
+        whole = seconds + jobs * known_rate(self.rates["cpu"], "torch").seconds
+        gpu_s = seconds if self.has_gpu else 0.0
+        return Cost(rule, jobs, jobs, work, Span.of(whole), self.has_gpu, tuple(sorted(sources)), (), whole - gpu_s, gpu_s)
+
+    def _of_terms(self, rule: str, jobs: int) -> Cost:
+        """The cost of a rule by the cost model."""
+        sources = {f"costs.yaml, times {machine_factor():.1f} for this machine"}
+        cpu_s = reserved_s = jobs * costs_of(rule).seconds.get("job", 0) * machine_factor()
+        gpu_s = 0.0
+        for subject in self.model.subjects(rule):
+            pieces = self.model.pieces(rule, subject)
+            job_cpu_s, job_gpu_s, measured = self._of_job(rule, subject)
+            sources = measured or sources
+            job_s = job_gpu_s + job_cpu_s / self.model.threads(rule, subject)
+            if job_gpu_s > TELLING_GPU_S and (took_s := self._mean_job_s(rule, subject)):
+                job_gpu_s *= took_s / job_s
+                job_s = took_s
+                sources = sources | {f"{OWN_RUN} {self.config['run']}"}
+            cpu_s += len(pieces) * job_cpu_s
+            gpu_s += len(pieces) * job_gpu_s
+            reserved_s += len(pieces) * job_s
+        holds_gpu = self.has_gpu and self.model.holds_gpu(rule)
+        if holds_gpu:
+            self._assume_gpu()
+        seconds = Span.of(reserved_s if holds_gpu else cpu_s)
+        work = _in_words(self.model.terms(rule))
+        return Cost(rule, jobs, jobs, work, seconds, holds_gpu, tuple(sorted(sources)), (), cpu_s, gpu_s)
+
+    def _of_job(self, rule: str, subject: Mapping[str, str]) -> tuple[float, float, set[str]]:
+        """CPU and GPU seconds of a job after its start, and the user's runs whose rates were taken."""
+        cpu_s = gpu_s = 0.0
+        measured = set()
+        for term in self.model.job_terms(rule, subject):
+            if term.device == "cuda":
+                gpu_s += term.amount * term.seconds_each
+            elif own := self._own_rate(term):
+                cpu_s += term.amount * costs_of(rule).seconds[term.quantity] * own.seconds
+                measured.add(own.source)
+            elif term.quantity != "job":
+                cpu_s += term.amount * term.seconds_each * machine_factor()
+        return cpu_s, gpu_s, measured
+
+    def _own_rate(self, term: Term) -> Rate | None:
+        """The rate at which the user's runs have described frames or computed flow, if a term is such work."""
+        keys = {
+            "describe": ("describe_frames", stored_preset(self.config), "frame"),
+            "flow": ("compute_flow", stored_estimator(self.config), "pair"),
+        }.get(_last_factor(term))
+        rate = find_rate(self.rates["cpu"], *keys) if keys else None
+        return rate if rate and rate.source.startswith(OWN_RUN) else None
+
+    def _mean_job_s(self, rule: str, subject: Mapping[str, str]) -> float:
+        """The mean wall time of the finished jobs of a rule on one subject; 0 if there are none."""
+        files = (self.benchmarks / rule).glob(".".join([*subject.values(), "*tsv"]))
+        seconds = list(filter(None, map(job_seconds_of, files)))
+        return sum(seconds) / max(1, len(seconds))
+
+    def _assume_gpu(self) -> None:
+        words = {
+            "descriptors_per_s": "describes {:,g} frames a second",
+            "flows_per_s": "computes RAFT's flow of {:,g} frame pairs a second",
+            "tflops": "searches at {:,g} TFLOP/s",
+        }
+        for key, text in words.items():
+            origin = "as stated" if key in self.config["estimate"].get("gpu", {}) else "assumed"
+            self._assume(f"a GPU {text.format(self.model.gpu_rates[key])}, {origin} (estimate.gpu.{key})")
+        self._assume("a job reserves its GPU during its CPU work, too, which has the threads that it gets on a cluster")
+
+
+def _last_factor(term: Term) -> str:
+    return term.quantity.rpartition(" * ")[2]
+
+
+def _in_words(terms: Sequence[Term]) -> str:
+    amounts = defaultdict[str, float](float)
+    for term in terms:
+        if unit := UNITS.get(_last_factor(term)):
+            amounts[unit] += term.amount
+    return ", ".join(f"{number(Span.of(amount))} {unit}" for unit, amount in amounts.items())
 
 
 def planned_device(config: Config) -> str:
     """Device that the rates are for: as estimate.device says, else as the audit's device says, else as this machine has."""
     named = [device for device in (config["estimate"]["device"], config["device"]) if device not in ("auto", "mps")]
     return named[0] if named else "cuda" if visible_gpus() else "cpu"
-
-
-def unknown_counts(config: Config, work: Workload, costs: Sequence[Cost]) -> list[str]:
-    """What could not be counted or has no rate, each with the configuration key that would tell it."""
-    lines = []
-    for name, corpus in work.corpora.items():
-        if corpus.items is None:
-            told = "" if corpus.expected is not None else f"; say how many items there will be: estimate.clips.{name}"
-            lines.append(corpus.reason + told)
-    for name, own in whole_footage(config, work).items() if is_whole(config) else ():
-        if own.pairs.high == math.inf:
-            lines.append(
-                f"{name}: lengths are not known; say how many seconds a video has: estimate.video_s.{name.partition('-')[2]}"
-            )
-    for name, prompts in work.prompts.items():
-        if prompts.high == math.inf:
-            lines.append(f"model {name}: prompts cannot be counted yet; say how many: estimate.prompts.{name}")
-    for cost in costs:
-        if cost.missing and cost.rule in MODEL_RULES:
-            keys = ", ".join(f"estimate.seconds.{name}" for name in cost.missing)
-            lines.append(f"{cost.rule}: no measured rate; say what a network evaluation takes: {keys}")
-        elif cost.missing:
-            lines.append(f"no measured rate of {', '.join(cost.missing)}; a small run of yours would give one")
-    return lines

@@ -163,20 +163,26 @@ def inversion_cost(
         counts: number of parameters of each component.
         dtype: number format of the weights; None chooses half precision where it is needed and safe.
     """
-    name = next((name for name in DENOISERS if counts.get(name)), None)
-    pixels, frames = per_latent(folder)
-    if name is None or pixels is None:
+    found = denoiser_cost(inversion, folder, counts)
+    if found is None:
         return None
-    latents = (
-        ((inversion["frames"] - 1) // (frames or 1) + 1) * (inversion["size"][0] // pixels) * (inversion["size"][1] // pixels)
-    )
-    config = component_config(folder / name) or component_config(folder)
-    network = network_cost(config, int(counts[name]), latents, swaps_layers=inversion.get("offload") == "sequential")
+    name, network = found
     if dtype is None:  # it is chosen without the offload, which must change no score
         full = _cost_in("float32", inversion | {"offload": "none"}, replace(network, swapped=0), counts, name, machine)
         is_slow = machine.device == "cuda" and counts[name] >= LARGE
         dtype = "float32" if needs_float32(inversion["pipeline"], folder) or (full.fits and not is_slow) else "bfloat16"
     return _cost_in(dtype, inversion, network, counts, name, machine)
+
+
+def denoiser_cost(model: Config, folder: Path, counts: Mapping[str, float]) -> tuple[str, NetworkCost] | None:
+    """The name of a saved pipeline's denoiser and the cost of one pass; None if the files do not say enough."""
+    name = next((name for name in DENOISERS if counts.get(name)), None)
+    pixels, frames = per_latent(folder)
+    if name is None or pixels is None:
+        return None
+    latents = ((model["frames"] - 1) // (frames or 1) + 1) * (model["size"][0] // pixels) * (model["size"][1] // pixels)
+    config = component_config(folder / name) or component_config(folder)
+    return name, network_cost(config, int(counts[name]), latents, swaps_layers=model.get("offload") == "sequential")
 
 
 def _cost_in(

@@ -9,38 +9,27 @@ from typing import Any
 
 from .cost import Cost, Estimate
 from .quantities import duration, hours, number, size_of
-from .rule_work import Work
 from .workload import (
     Span,
     total,
 )
 
 DAY_S = 86_400
-GUESSED = 10  # evaluations a second of a large network on a GPU: a guess, for a warning alone
+NAMED_S = 600
+"""Seconds from which a rule has a row of its own, even if its work has no unit."""
 
 
 def estimate_text(estimate: Estimate) -> str:
     """An estimate as text for a terminal."""
     costs = sorted(estimate.costs, key=lambda cost: (-min(cost.seconds.high, 1e15), cost.rule))
     lines = [f"Estimate of the audit '{estimate.run}' (device: {estimate.device}; nothing was run)", ""]
-    counted = [cost for cost in costs if cost.work or cost.missing]
-    rest = [cost for cost in costs if cost not in counted]
-    rows = [("rule", "jobs", "to do", "time", "work")]
-    rows += [(cost.rule, str(cost.jobs), str(cost.to_do), duration(cost.seconds), cost.work) for cost in counted]
-    for name, group in ((f"{len(rest)} other rules", rest), ("all jobs", costs)):
-        jobs, to_do, seconds = sum(c.jobs for c in group), sum(c.to_do for c in group), total([c.seconds for c in group])
-        rows.append((name, str(jobs), str(to_do), duration(seconds), ""))
-    lines += _aligned(rows)
-    lines += ["", f"GPU hours  {hours(hours_of(costs, gpu=True))}", f"CPU hours  {hours(hours_of(costs, gpu=False))}"]
-    lines += ["(of jobs, each on its threads; the rates of rates.yaml are on one core a job)"]
+    lines += _rule_table(costs)
+    reserved = total([cost.seconds for cost in costs if cost.gpu])
+    waiting = f" of computing; GPUs are reserved for {hours(reserved)}" if reserved.high else ""
+    lines += ["", f"GPU hours  {hours(hours_of(costs, gpu=True))}{waiting}"]
+    lines += [f"CPU hours  {hours(hours_of(costs, gpu=False))} of one core, including all decoding"]
     lines += [f"More than a day: {cost.rule}, {duration(cost.seconds)} in {cost.to_do} jobs" for cost in costs if _long(cost)]
-    lines += [
-        f"Perhaps more than a day: {one.rule} of {one.name}, {number(one.amount)} evaluations without a rate "
-        f"(at {GUESSED} a second up to {duration(Span.of(one.amount.high / GUESSED))})"
-        for one in estimate.calls
-        if _many(one, costs)
-    ]
-    lines += [""]
+    lines += ["", "Assumptions", *(f"  {line}" for line in estimate.assumptions), ""]
     lines += ["Storage under results/" + estimate.run]
     lines += _aligned([(f"  {kind}", size_of(span)) for kind, span in estimate.storage.items()])
     lines += _aligned([("  in all", size_of(total(estimate.storage)))])
@@ -55,7 +44,23 @@ def estimate_text(estimate: Estimate) -> str:
     if estimate.unknown:
         lines += ["", "Not known", *(f"  {line}" for line in estimate.unknown)]
     sources = sorted({source for cost in costs for source in cost.sources})
+    sources = [source for source in sources if not any(source in line for line in estimate.assumptions)]
     return "\n".join([*lines, "", "Rates", *(f"  {source}" for source in sources)])
+
+
+def _rule_table(costs: Sequence[Cost]) -> list[str]:
+    """A row for each rule that matters, one for the others, and the sum."""
+    named = [cost for cost in costs if cost.work or cost.seconds.high > NAMED_S]
+    rest = [cost for cost in costs if cost not in named]
+    groups = [(cost.rule, [cost], cost.work) for cost in named]
+    groups += [(f"{len(rest)} other rules", rest, ""), ("all jobs", list(costs), "")]
+    titles = ("CPU time", "GPU time", "GPU reserved") if any(cost.gpu for cost in costs) else ("CPU time",)
+    rows = [("rule", "jobs", "to do", *titles, "work")]
+    for name, group, work in groups:
+        times = hours_of(group, gpu=False), hours_of(group, gpu=True), total([cost.seconds for cost in group if cost.gpu])
+        cells = [duration(seconds) if seconds.high else "" for seconds in times[: len(titles)]]
+        rows.append((name, str(sum(cost.jobs for cost in group)), str(sum(cost.to_do for cost in group)), *cells, work))
+    return _aligned(rows)
 
 
 def _long(cost: Cost) -> bool:
@@ -63,15 +68,10 @@ def _long(cost: Cost) -> bool:
     return cost.to_do > 0 and DAY_S < cost.seconds.high < math.inf
 
 
-def _many(one: Work, costs: Sequence[Cost]) -> bool:
-    """Whether network evaluations without a known rate may take more than a day at GUESSED a second."""
-    unknown = any(cost.rule == one.rule and cost.to_do > 0 and cost.seconds.high == math.inf for cost in costs)
-    return unknown and DAY_S * GUESSED < one.amount.high < math.inf
-
-
 def hours_of(costs: Sequence[Cost], gpu: bool) -> Span:
-    """Seconds of all jobs that hold a GPU, or of all other jobs."""
-    return total([cost.seconds for cost in costs if cost.gpu == gpu])
+    """Seconds in which GPUs compute, or cores. A cost that does not tell them apart counts for the device of its jobs."""
+    parts = [(cost.gpu_s if gpu else cost.cpu_s, cost) for cost in costs]
+    return total([cost.seconds * (cost.gpu == gpu) if seconds is None else Span.of(seconds) for seconds, cost in parts])
 
 
 def _download(size: int | None) -> str:
@@ -92,6 +92,7 @@ def estimate_record(estimate: Estimate) -> dict:
             "rules": [asdict(cost) for cost in estimate.costs],
             "jobs": sum(cost.jobs for cost in estimate.costs),
             "gpu_seconds": asdict(hours_of(estimate.costs, gpu=True)),
+            "gpu_reserved_seconds": asdict(total([cost.seconds for cost in estimate.costs if cost.gpu])),
             "cpu_seconds": asdict(hours_of(estimate.costs, gpu=False)),
             "storage_bytes": {kind: asdict(span) for kind, span in estimate.storage.items()},
             "network_evaluations": [
@@ -100,6 +101,7 @@ def estimate_record(estimate: Estimate) -> dict:
             "inversion_bytes": {name: cost.weights + cost.activations for name, cost in estimate.inversions.items()},
             "downloads": list(estimate.downloads),
             "unknown": list(estimate.unknown),
+            "assumptions": list(estimate.assumptions),
         }
     )
 

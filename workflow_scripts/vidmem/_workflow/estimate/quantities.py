@@ -35,7 +35,7 @@ def _time(seconds: float) -> str:
 
 def hours(seconds: Span) -> str:
     """A span of seconds as hours, in words."""
-    return seconds.told(lambda value: f"{value / 3600:,.2f}")
+    return seconds.told(lambda value: f"{value / 3600:,.{0 if value >= 360_000 else 2}f}")
 
 
 def size_of(span: Span) -> str:

@@ -21,15 +21,17 @@ import pyarrow.parquet as parquet
 
 from ..._base.code_location import workflow_folder
 from ..._base.machine.system import relative
-from ..._config.coverage import is_whole
 from ..._config.schema import Config, read_yaml
 from ...errors import VidmemError
 from ..feature_origin import computed_by
+from ..sizing.table import cost_table
 from .workload import Span, frames_made, passes, probe_calls
 
 FILE = Path(__file__).with_name("rates.yaml")
 FEATURE_UNITS = ("clip", "frame", "pair")
 """Units of reading clips, describing frames and computing flow. Rates of these units do not depend on the configured models."""
+OWN_RUN = "own run"
+"""How the source of a rate begins that the user has measured."""
 TELLING = 3
 """Only jobs that last at least so many times their start show how many seconds a unit takes."""
 
@@ -41,7 +43,7 @@ class Rate:
     Attributes:
         of: a rule, 'torch' for the start of any job of MODEL_RULES, 'other' for rules without a rate, or the path of a model.
         variant: a descriptor preset, a flow estimator, '<frames>x<height>x<width>' for a model, or ''.
-        unit: clip, frame, sampled frame, pair, megapixel, multiply-add, evaluation or job.
+        unit: clip, frame, pair, multiply-add, evaluation, training sample or job.
         seconds: seconds per unit; start: seconds of a job before its first unit.
         source: what was measured, where and when.
         rule: for an evaluation, the rule in which it was measured. For example, a generation also decodes and records.
@@ -123,7 +125,7 @@ def finished_jobs(run: Path, config: Config) -> Iterator[Job]:
         config: configuration of that run. Its models tell how many evaluations a clip took.
     """
     for path in sorted(run.glob("benchmarks/**/*.tsv")):
-        rule, seconds = path.relative_to(run / "benchmarks").parts[0].removesuffix(".tsv"), _seconds(path)
+        rule, seconds = path.relative_to(run / "benchmarks").parts[0].removesuffix(".tsv"), job_seconds_of(path)
         # Many frames of the controls repeat and are looked up, so their rate would be too good for a corpus.
         if seconds is None or path.match("describe_frames/controls-*"):
             continue
@@ -131,7 +133,7 @@ def finished_jobs(run: Path, config: Config) -> Iterator[Job]:
         yield Job(rule, *found, seconds) if found else Job(rule, rule, "", "job", 1, seconds)
 
 
-def _seconds(path: Path) -> float | None:
+def job_seconds_of(path: Path) -> float | None:
     """Mean wall time in seconds in a benchmark file; None if nothing was measured."""
     seconds = []
     with path.open(encoding="utf-8", errors="replace", newline="") as file, suppress(csv.Error):
@@ -239,9 +241,9 @@ def own_rates(results: Path, run: str, config: Config, starts: Mapping[str, floa
     """
     others = [folder for folder in results.glob("*") if folder.name != run and (folder / "benchmarks").is_dir()]
     others.sort(key=lambda folder: (-folder.stat().st_mtime, folder.name))
-    rates = rates_of_jobs(finished_jobs(results / run, config), f"own run {run}", starts)
+    rates = rates_of_jobs(finished_jobs(results / run, config), f"{OWN_RUN} {run}", starts)
     for folder in others:
-        found = rates_of_jobs(finished_jobs(folder, config | NO_MODELS), f"own run {folder.name}", starts)
+        found = rates_of_jobs(finished_jobs(folder, config | NO_MODELS), f"{OWN_RUN} {folder.name}", starts)
         rates += [rate for rate in found if rate.unit in FEATURE_UNITS]
     return rates
 
@@ -298,8 +300,6 @@ def rates_by_class(results: Path, config: Config, device: str) -> dict[str, list
         device: 'cuda' or 'cpu', on which rules that can hold a GPU compute.
     """
     known = {"cpu": load_rates("cpu"), "gpu": load_rates(device)}
-    of_folders = {model["kind"] for model in config["models"].values()} == {"files"}
-    known["cpu"][:0] = _whole_rates() if is_whole(config) or of_folders else []
     torch = find_rate(known["gpu"], "torch", "", "job") or known_rate(known["cpu"], "torch")
     starts = {rate.unit: rate.start for rate in reversed(load_rates("cpu")) if rate.unit in FEATURE_UNITS}
     own = own_rates(results, config["run"], config, starts | {"evaluation": torch.seconds})
@@ -308,12 +308,9 @@ def rates_by_class(results: Path, config: Config, device: str) -> dict[str, list
 
 
 @cache
-def _whole_rates() -> list[Rate]:
-    """The shipped rates for whole videos, at the speed of this machine. Machines differ fourfold."""
-    probe, *rates = load_rates("whole videos")
-    factor = _probe_s() / probe.seconds
-    source = f"{probe.source}; times {factor:.1f} for this machine"
-    return [replace(rate, seconds=factor * rate.seconds, start=factor * rate.start, source=source) for rate in rates]
+def machine_factor() -> float:
+    """How many times as long this machine takes as the core of the cost model. Machines differ fourfold."""
+    return _probe_s() / cost_table()["probe_s"]
 
 
 def _probe_s() -> float:

@@ -2,6 +2,7 @@
 # job that loads a model, 'other' for rules without a rate), variant (preset, estimator, frames x height x width), rule (of network
 # evaluations: in which rule they were timed, as a generation also decodes and records), unit, seconds (a unit), start (of a
 # job before its first unit). Print the same of a run of yours: python benchmarks/rates.py results/<run>.
+# The estimate takes the rates of models from here. Those of other rules serve released calls; it takes ../sizing/costs.yaml instead.
 devices:
   cpu:
     source: "rates.yaml, cpu: default audit alone on two cores of an AMD EPYC (AVX-512), a core a job, 2026-11-22, commit 2cc8b06"
@@ -24,6 +25,15 @@ devices:
       - {of: reference_models/unconditional-image, variant: 1x32x32, rule: invert_images, unit: evaluation, seconds: 0.00335, start: 9.0}
       - {of: reference_models/unconditional-image/at-1000, variant: 1x32x32, rule: invert_images, unit: evaluation, seconds: 0.00338, start: 9.0}
       - {of: reference_models/text-to-image, variant: 1x32x32, rule: invert_images, unit: evaluation, seconds: 0.00189, start: 9.0}
+      - &training
+        of: train_model
+        variant: text-to-video
+        unit: training sample
+        seconds: 0.076
+        source: "rates.yaml, cpu: training.json of the reference models, on one thread"
+      - {<<: *training, variant: unconditional-video, seconds: 0.116}
+      - {<<: *training, variant: text-to-image, seconds: 0.0123}
+      - {<<: *training, variant: unconditional-image, seconds: 0.0135}
       - of: search_content
         unit: multiply-add
         seconds: 1.9e-11
@@ -56,42 +66,6 @@ devices:
       - {of: validate_metrics, unit: job, seconds: 5.0}
       # What the measured jobs leave of the wall time of both cores, over the other 38 jobs: at most so much each.
       - {of: other, unit: job, seconds: 3.8}
-  # Audits of folders or of whole videos take these before those of cpu, scaled by how long this machine takes for the probe.
-  whole videos:
-    source: "rates.yaml, whole videos: real footage on one core of a Xeon and of an EPYC, 2026-12-31"
-    rates:
-      - {of: probe, unit: pair, seconds: 0.018}
-      - {of: read_videos, unit: megapixel, seconds: 0.0095, start: 1.0}
-      - {of: read_videos, unit: sampled frame, seconds: 0.008}
-      - {of: read_videos, variant: not kept, unit: sampled frame, seconds: 0.001}
-      - {of: describe_frames, variant: sscd-288, unit: frame, seconds: 0.2, start: 1.0}
-      # Other presets in the ratios of cpu, and 0.01 s to prepare a frame.
-      - {of: describe_frames, variant: sscd-160, unit: frame, seconds: 0.082, start: 1.0}
-      - {of: describe_frames, variant: sscd-320, unit: frame, seconds: 0.246, start: 1.0}
-      - {of: describe_frames, variant: sscd-distilled-288, unit: frame, seconds: 0.059, start: 1.0}
-      - {of: describe_frames, variant: sscd-distilled-160, unit: frame, seconds: 0.029, start: 1.0}
-      - {of: describe_frames, variant: sscd-128, unit: frame, seconds: 0.04, start: 1.0}
-      - {of: compute_flow, variant: dis, unit: pair, seconds: 0.024}
-      - {of: compute_flow, variant: dis-fast, unit: pair, seconds: 0.0033}
-      # The next seven are up to twice as high where all videos show one scene, and a third where none is alike.
-      - {of: search_videos, unit: clip, seconds: 0.3}
-      - {of: verify_matches, unit: clip, seconds: 0.33}
-      - {of: search_negatives, unit: clip, seconds: 0.55}
-      - {of: search_motion, unit: clip, seconds: 0.4}
-      - {of: search_real_motion, unit: clip, seconds: 0.5}
-      - {of: search_duplicates, unit: clip, seconds: 0.7}
-      - {of: calibrate_videos, unit: clip, seconds: 1.0, start: 3.0}
-      - {of: make_controls, unit: clip, seconds: 0.3, start: 1.0}
-      - {of: show_matches, unit: job, seconds: 10.0}
-      - {of: write_report, unit: job, seconds: 16.0}
-      - {of: show_memorization, unit: job, seconds: 6.0}
-      - {of: show_calibration, unit: job, seconds: 6.0}
-      - {of: write_content, unit: job, seconds: 3.0}
-      - {of: write_verdict, unit: job, seconds: 3.0}
-      - {of: show_validation, unit: job, seconds: 3.0}
-      - {of: validate_metrics, unit: job, seconds: 1.5}
-      - {of: show_detection, unit: job, seconds: 1.0}
-      - {of: other, unit: job, seconds: 0.5}
   cuda:
     source: "rates.yaml, cuda: not measured yet"
     rates: []

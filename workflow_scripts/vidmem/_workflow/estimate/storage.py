@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import math
 import re
-from collections.abc import Mapping
 
 from ..._base.clip_table import REFERENCE_SPLITS
 from ..._config.completion import BACKGROUND_GRID
@@ -12,7 +11,8 @@ from ..._config.schema import Config
 from ..._extract.descriptors import DIMENSION
 from ..._metrics.registry import metric_of
 from ..._models.generation.detector_records import of_every_step
-from .rule_work import whole_footage
+from ..sizing.quantities import SetSize
+from .sizes import SizedAudit
 from .workload import (
     Span,
     Workload,
@@ -27,19 +27,31 @@ ROW_BYTES = {"guidance": 6.2, "clips": 320, "frames": 6, "pairs": 60, "fixed": 1
 fixed: all figures, clips and logs together."""
 
 
-def whole_storage(config: Config, work: Workload, windows: Mapping[str, Span]) -> dict[str, Span]:
-    """The rows of storage_rows in which whole videos differ from windows."""
-    whole, k = whole_footage(config, work), config["motion"]["k"]
-    stored, factory = [one for one in work.sets if one.name not in whole], config["search"]["index"]
-    keyframes, pairs = (total([own[part] for own in whole.values()]) for part in (0, 1))
-    made = [one.frames * _pixel_bytes(one.size) for one in stored if not one.name.startswith("controls-")]
-    indexed = pairs * index_bytes(factory, 2 * k * indexed_grid(config) ** 2) * (config["search"]["method"] == "index")
-    return dict(windows) | {
-        "generated clips": total(made),
-        "descriptors": (keyframes + total([one.frames for one in stored])) * (2 * DIMENSION),
-        "flows": (pairs + total([one.pairs for one in stored])) * (2 * 2 * BACKGROUND_GRID**2),
-        "content index": keyframes * index_bytes(factory, DIMENSION),
-        "motion index": Span(0, indexed.high),
+def audit_storage(sized: SizedAudit) -> dict[str, Span]:
+    """The rows of storage_rows for either coverage, and only with the indexes that the audit builds."""
+    audit = sized.model.audit
+    config = audit.config
+    rows = storage_rows(config, sized.work)
+    if not audit.whole:
+        return rows
+    sizes = [sized.model.amounts(one.name) for one in sized.work.sets]
+    clips, keyframes, pairs, _ = map(sum, zip(*sizes))
+    made = [one for one in sized.work.sets if one.name not in audit.unstored and not one.name.startswith("controls-")]
+    tables = clips * ROW_BYTES["clips"] + keyframes * ROW_BYTES["frames"] + pairs * ROW_BYTES["pairs"] + ROW_BYTES["fixed"]
+
+    def indexed(kind: str) -> list[SetSize]:
+        names = [name for name in audit.whole if f"{audit.root}/index/{name}/{kind}.faiss" in audit.indexes]
+        return [sized.model.amounts(f"corpus-{name}") for name in names]
+
+    factory = config["search"]["index"]
+    window_bytes = index_bytes(factory, 2 * config["motion"]["k"] * indexed_grid(config) ** 2)
+    return rows | {
+        "generated clips": total([one.frames * _pixel_bytes(one.size) for one in made]),
+        "descriptors": Span.of(keyframes * 2 * DIMENSION),
+        "flows": Span.of(pairs * 2 * 2 * BACKGROUND_GRID**2),
+        "content index": index_bytes(factory, DIMENSION) * sum(size.keyframes for size in indexed("content")),
+        "motion index": Span(0, window_bytes.high * sum(size.pairs for size in indexed("motion"))),
+        "tables and exhibits": Span.of(tables),
     }
 
 

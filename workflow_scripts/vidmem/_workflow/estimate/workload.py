@@ -17,20 +17,22 @@ from ..._base.clip_table import REFERENCE_SPLITS
 from ..._calibrate.region_controls import REGION_CONTROLS
 from ..._config.coverage import is_whole, searched_corpora
 from ..._config.schema import Config
+from ..._config.sharding import CorpusSize, sharding_of
 from ..._datasets.layouts import is_still
-from ..._datasets.listing import list_corpus
+from ..._datasets.listing import each_item, list_corpus
 from ..._datasets.samples.listing import list_made
-from ..._extract.descriptors import DIMENSION
-from ..._metrics.background import GRID
-from ..._metrics.registry import Metric
 from ..._models.generation.detector_records import asked, probed_steps
 from ..._models.prompts.prompt_lists import load_prompt_list
 from ..._models.signatures import EMBEDDED, FRAMES, call_of, has_true_scale
 from ..._video.regions import region_boxes
 from ...errors import VidmemError
+from ..sizing.counting import measure_corpus
+from ..sizing.quantities import CONTROLS_PER_CLIP
 
 SPLITS = ("member", "heldout", "image")
-EDITED = 2.5  # controls of each clip that controls.clips chooses: an edit, a content twin, and of every second another speed
+EDITED = CONTROLS_PER_CLIP
+LISTED_ITEMS = 100_000
+"""Rows up to which the lists of a corpus are read. A larger corpus is taken by its approximate size."""
 
 
 @dataclass(frozen=True)
@@ -86,8 +88,8 @@ class Corpus:
     """What is known about a corpus before it is read.
 
     Attributes:
-        items: a row for each listed clip, with split, copies, caption and the largest possible number of frames. None if the
-            corpus cannot be listed.
+        items: a row for each listed clip, with split, copies, caption and the largest possible number of frames. With a column
+            `count`, a row stands for so many clips with different captions. None if nothing is known about the corpus.
         expected: number of clips that the configuration expects if the corpus cannot be listed; None if it expects none.
         frames: frames that are sampled from a clip at most; size: (height, width).
         reason: why the corpus cannot be listed; '' if it can.
@@ -99,10 +101,16 @@ class Corpus:
     size: tuple[int, int]
     reason: str = ""
 
+    @property
+    def is_listed(self) -> bool:
+        """Whether `items` has a row for each clip."""
+        return self.items is not None and "count" not in self.items
+
     def _chosen(self, splits: Sequence[str]) -> pd.DataFrame:
         if self.items is None:
             raise ValueError("a corpus that could not be listed has no chosen clips")
-        return self.items[self.items["split"].isin(splits)]
+        chosen = self.items[self.items["split"].isin(splits)]
+        return chosen if "count" in chosen else chosen.assign(count=1)
 
     def _bound(self, splits: Sequence[str]) -> Span:
         if self.expected is None:
@@ -111,20 +119,22 @@ class Corpus:
 
     def clips(self, splits: Sequence[str] = SPLITS) -> Span:
         """Number of clips of some splits."""
-        return self._bound(splits) if self.items is None else Span.of(len(self._chosen(splits)))
+        return self._bound(splits) if self.items is None else Span.of(int(self._chosen(splits)["count"].sum()))
 
     def of_frames(self, count: Callable[[int], int], splits: Sequence[str] = SPLITS) -> Span:
         """Sum over all clips of `count`, a rising function of a clip's frames. An unlisted clip may be a still image."""
         if self.items is None:
             return Span(self.clips(splits).low * count(1), (self.clips(splits) * count(self.frames)).high)
-        return Span.of(sum(count(int(frames)) for frames in self._chosen(splits)["frames"]))
+        clips = self._chosen(splits).groupby("frames")["count"].sum()
+        return Span.of(sum(count(int(frames)) * int(number) for frames, number in zip(clips.index, clips)))
 
     def prompts(self, splits: Sequence[str]) -> Span:
         """Number of different captions of some splits."""
         if self.items is None:
             return Span(0, self._bound(splits).high)
-        captions = self._chosen(splits)["caption"].str.strip()
-        return Span.of(captions[captions != ""].nunique())
+        chosen = self._chosen(splits)
+        captions = chosen["caption"].str.strip()
+        return Span.of(int(chosen.loc[(captions != "") & ~captions.duplicated(), "count"].sum()))
 
     def targets(self, splits: Sequence[str], each: int, frames: int) -> Span:
         """Number of clips that an inversion draws.
@@ -138,7 +148,7 @@ class Corpus:
             return Span(0, self._bound(splits).high)
         long = self._chosen(splits)
         long = long[long["frames"] >= frames]
-        groups = long.groupby(["copies", long["split"] == "heldout"]).size()
+        groups = long.groupby(["copies", long["split"] == "heldout"])["count"].sum()
         return Span.of(int(groups.clip(upper=each or None).sum()))
 
 
@@ -162,8 +172,53 @@ def look_at_corpus(name: str, corpus: Config, expected: Mapping[str, int]) -> Co
     try:
         return Corpus(list_items(corpus), None, corpus["frames"], size)
     except VidmemError as error:
-        reason = f"corpus {name}: {error.expected} expected, {error.got} at {error.where}"
-        return Corpus(None, expected.get(name), corpus["frames"], size, reason)
+        return Corpus(None, expected.get(name), corpus["frames"], size, _fault_of(name, error))
+
+
+def _count_corpus(config: Config, name: str) -> Corpus:
+    """List a corpus. One that is too large for that, or that is not here, is described by its size."""
+    keys = config["corpora"][name]
+    size = sharding_of(config, name).size
+    if size.origin == "unknown":
+        size = measure_corpus(config, name)
+    fraction = min(source.get("fraction", 1) for source in keys["sources"])
+    has_long_lists = size.origin != "estimate" and size.items / fraction > LISTED_ITEMS
+    reason = "" if size.origin == "lists" else _why_unlisted(name, keys)
+    if not has_long_lists and not reason:
+        listed = look_at_corpus(name, keys, {})
+        if listed.is_listed:
+            return listed
+        reason = listed.reason
+    expected = config["estimate"]["clips"].get(name)
+    items = _items_of_size(keys, size) if size.items or expected is not None else None
+    return Corpus(items, expected, keys["frames"], tuple(keys["size"]), reason)
+
+
+def _why_unlisted(name: str, corpus: Config) -> str:
+    """What is wrong with the beginning of one of the sources; '' if nothing is."""
+    try:
+        for source in corpus["sources"]:
+            next(each_item([source]))
+    except VidmemError as error:
+        return _fault_of(name, error)
+    return ""
+
+
+def _fault_of(name: str, error: VidmemError) -> str:
+    return f"corpus {name}: {error.expected} expected, {error.got} at {error.where}"
+
+
+def _items_of_size(corpus: Config, size: CorpusSize) -> pd.DataFrame:
+    """Table Corpus.items with a row for the training videos, the training images and the held-out items."""
+    images = min(size.images, size.training)
+    windows = max(source.get("windows", 1) for source in corpus["sources"])
+    image_split = "image" if any(source["split"] == "image" for source in corpus["sources"]) else "member"
+    rows = [
+        ("member", 1, "videos", corpus["frames"], (size.training - images) * windows),
+        (image_split, 1, "images", 1, images),
+        ("heldout", 1, "held out", corpus["frames"] if size.videos else 1, size.heldout),
+    ]
+    return pd.DataFrame(rows, columns=["split", "copies", "caption", "frames", "count"])
 
 
 def count_prompts(name: str, model: Config, corpus: Corpus, expected: Mapping[str, int]) -> Span:
@@ -175,7 +230,7 @@ def count_prompts(name: str, model: Config, corpus: Corpus, expected: Mapping[st
     prompts = model["prompts"]
     if prompts["file"]:
         return _listed(prompts["file"], prompts["limit"], expected.get(name), lambda path: _usable(path, prompts["columns"]))
-    found = corpus.prompts(prompts["splits"])
+    found = Span.of(expected[name]) if name in expected and not corpus.is_listed else corpus.prompts(prompts["splits"])
     return found.at_most(prompts["limit"]) if prompts["limit"] else found
 
 
@@ -245,7 +300,7 @@ def count_workload(config: Config) -> Workload:
     """
     hints, models = config["estimate"], config["models"]
     used = sorted({*searched_corpora(config), *(entry["corpus"] for entry in config["inversions"].values())})
-    corpora = {name: look_at_corpus(name, config["corpora"][name], hints["clips"]) for name in used}
+    corpora = {name: _count_corpus(config, name) for name in used}
     prompts = {name: count_prompts(name, model, corpora[model["corpus"]], hints["prompts"]) for name, model in models.items()}
     sets = [clips for name in searched_corpora(config) for clips in _own_sets(config, corpora, name)]
     sets += [_generated(f"generated-{name}", model, prompts[name] * model.get("samples", 1)) for name, model in models.items()]
@@ -381,11 +436,6 @@ def comparison_calls(inversion: Config, targets: Span) -> Span:
     return targets * (LEVELS * NOISES + HOPS + 3) + Span.of(drawn)
 
 
-def content_products(work: Workload, method: str) -> Span:
-    """Multiply-adds to compare the frames of all sets with the training frames of their corpora."""
-    return total([_products(work, one, lambda frames: frames, DIMENSION, method) for one in work.sets if one.looked_up])
-
-
 def region_counts(config: Config, work: Workload) -> dict[str, Span]:
     """Regions that are described, by the name of the set; {} where regions are not looked up. Flat ones are left out later."""
     regions = config["regions"]
@@ -400,62 +450,3 @@ def region_counts(config: Config, work: Workload) -> dict[str, Span]:
             clips = corpus.clips(["heldout"]) + others
         counts[one.name] = Span(clips.low, (clips * (regions["frames"] * boxes)).high)
     return counts
-
-
-def region_products(config: Config, work: Workload) -> Span:
-    """Multiply-adds to compare the regions of all sets that are looked up with the training frames or their regions."""
-    counts, spans = region_counts(config, work), []
-    for one in (one for one in work.sets if counts and one.looked_up):
-        trained = work.corpora[one.corpus].of_frames(lambda frames: frames, REFERENCE_SPLITS)
-        compared = trained if config["regions"]["use"] == "queries" else counts[f"corpus-{one.corpus}"]
-        spans.append(Span(0, (counts[one.name] * compared * DIMENSION).high))
-    return total(spans)
-
-
-def compared_numbers(config: Config, metrics: Sequence[Metric]) -> int:
-    """Numbers of a frame pair that motion metrics compare: a field, or its frequencies, for every view of a query clip."""
-    grids = [GRID if metric.pools_flows else config["flow"]["grid"] for metric in metrics]
-    return sum(2 * grid * grid for grid in grids) * (1 + len(config["motion"]["views"]))
-
-
-def motion_products(work: Workload, width: int, method: str) -> Span:
-    """Multiply-adds to compare the frame pairs of all sets with the training frame pairs of their corpora.
-
-    Args:
-        width: numbers of a frame pair that are compared, see compared_numbers.
-    """
-    return total([_products(work, one, lambda frames: frames - 1, width, method) for one in work.sets if one.looked_up])
-
-
-def _products(work: Workload, one: ClipSet, count: Callable[[int], int], width: int, method: str) -> Span:
-    """Multiply-adds of a set. An index takes at most as many as the exact scan, but nobody knows beforehand how many."""
-    corpus = work.corpora[one.corpus]
-    asked = one.frames if count(2) == 2 else one.pairs
-    if one.name.startswith("corpus-"):
-        asked = corpus.of_frames(count, ["heldout"])
-    exact = asked * corpus.of_frames(count, REFERENCE_SPLITS) * width
-    return exact if method == "exact" else Span(0, exact.high)
-
-
-def certificate_products(work: Workload, corpora: Sequence[str], queries: int, wide: int) -> dict[str, Span]:
-    """Upper bounds of the multiply-adds to check an index: `queries` clips of every corpus are searched for exactly.
-
-    Args:
-        wide: numbers of a frame pair that the metric of the verdict compares, see compared_numbers.
-
-    Returns:
-        Multiply-adds by the rule of the search.
-    """
-
-    def products(less: int, width: int) -> Span:
-        asked = [work.corpora[name] for name in corpora]
-        pairs = [one.of_frames(lambda frames: frames - less, REFERENCE_SPLITS) * (one.frames - less) for one in asked]
-        return Span(0, (total(pairs) * (queries * width)).high)
-
-    return {"search_content": products(0, DIMENSION), "search_motion": products(1, wide)}
-
-
-def cluster_products(work: Workload, corpora: Sequence[str]) -> Span:
-    """Multiply-adds to compare all training frames of each corpus with each other. An index may take fewer."""
-    trained = [work.corpora[name].of_frames(lambda frames: frames, REFERENCE_SPLITS) for name in corpora]
-    return total([frames * frames * DIMENSION for frames in trained])

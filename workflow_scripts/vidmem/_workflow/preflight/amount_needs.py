@@ -16,6 +16,7 @@ from ..._base.statistics import negatives_needed
 from ..._calibrate.labels import listed_labels
 from ..._config.coverage import is_whole
 from ..._config.schema import Config
+from ..._config.sharding import sharding_of
 from ..._datasets.hub_datasets import FETCHED
 from ..._datasets.layouts import is_still
 from ..._datasets.listing import LISTED_FILES, each_item, find_items
@@ -34,6 +35,7 @@ COUNTED_AT_ONCE = 1000  # listed clips between two looks at whether all wants ar
 ONE_SPLIT = ("webvid", "openvid", "laion")
 """Layouts whose rows all have the split of their source, so that the first rows stand for a long list."""
 PLENTY = 10**9
+LOOKED_UP_LATER = "the corpus is large, so its clip ids are looked up when the audit starts"
 
 
 class Kind(NamedTuple):
@@ -60,22 +62,29 @@ class Want:
     remedy: str
 
 
-def amount_needs(config: Config) -> list[Need]:
+def amount_needs(config: Config, searches_long_lists: bool = False) -> list[Need]:
     """Needs of clips and of targets that the corpora do not list. What is listed has no row.
 
     A list that cannot be read has a row of its own.
+
+    Args:
+        searches_long_lists: whether to look for the ids of targets and labels in a corpus of more than LISTED_FILES items.
+            That takes many minutes until a run has listed it.
     """
     used = sorted({entry["corpus"] for kind in ("models", "inversions") for entry in config[kind].values()})
     rows: list[Need] = []
+    skipped = {name for name in used if sharding_of(config, name).size.items > LISTED_FILES and not searches_long_lists}
     for name in used:
         try:
-            rows += [*_wanting(config, name), *_unknown_targets(config, name)]
+            rows += [*_wanting(config, name), *_unknown_targets(config, name, name in skipped)]
         except VidmemError as error:
             if error.expected == FETCHED:
                 continue  # the row of the data set says that it is to be fetched
             rows.append(
                 Need("Training data", name, "missing", in_words(error), correction(error, "", f"correct {error.where}"))
             )
+    if skipped and config["labels"]["file"]:
+        return [*rows, Need("Lists", config["labels"]["file"], "unknown", LOOKED_UP_LATER)]
     return [*rows, *_unknown_labels(config)]
 
 
@@ -231,11 +240,14 @@ def _index_wants(config: Config, corpus: str) -> Iterator[Want]:
         yield Want("search.index", f"{what} to train {search['index']} on", least, have, remedy)
 
 
-def _unknown_targets(config: Config, corpus: str) -> Iterator[Need]:
+def _unknown_targets(config: Config, corpus: str, is_skipped: bool) -> Iterator[Need]:
     """Needs of the user's own lists and of generated clips whose targets the corpus does not list."""
     named: list[tuple[str, str]] = []  # target, place in words
     for name, model in _of_corpus(config["models"], corpus):
         named += _named_targets(name, model)
+    if named and is_skipped:
+        yield Need("Lists", named[0][1].partition(", line")[0], "unknown", LOOKED_UP_LATER)
+        return
     wanted = {target for target, _ in named}
     known = {item.clip_id for _, item in find_items(config["corpora"][corpus]["sources"], wanted)} if wanted else set()
     strange = [(target, where) for target, where in named if target not in known]

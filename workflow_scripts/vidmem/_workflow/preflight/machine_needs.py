@@ -23,8 +23,9 @@ from ..._models.saved_files import find_model, sentencepiece_files
 from ...errors import VidmemError
 from ..estimate.downloads import presets_of
 from ..estimate.quantities import size_of
-from ..estimate.storage import storage_rows
-from ..estimate.workload import Span, count_workload, total
+from ..estimate.sizes import size_audit
+from ..estimate.storage import audit_storage
+from ..estimate.workload import Span, total
 from .needs import Need, in_words
 
 DISTRIBUTIONS = {"PIL": "pillow", "ale_py": "ale-py", "cv2": "opencv-python-headless", "faiss": "faiss-cpu",
@@ -40,15 +41,20 @@ def disk_need(config: Config, results: Path) -> Need:
     place = next(folder for folder in [results.resolve(), *results.resolve().parents] if folder.is_dir())
     free = shutil.disk_usage(place).free
     try:
-        needed = total(storage_rows(config, count_workload(config)))
+        sized = size_audit(config)
     except VidmemError as error:
         told = f"{size_of(Span.of(free))} free; results are not estimated: {in_words(error, False)}"
         return Need("Disk", str(results), "unknown", told)
-    told = f"{size_of(needed)} needed for results, {size_of(Span.of(free))} free; models and corpora come on top"
-    if needed.low > free:
+    needed = total(audit_storage(sized))
+    stored = sum(file.stat().st_size for file in (results / config["run"]).glob("data/*/*.npy"))
+    told = f"about {size_of(Span.of(needed.high))} needed for results, "
+    told += f"{size_of(Span.of(free))} free; models and corpora come on top"
+    if sized.unknown:
+        return Need("Disk", str(results), "unknown", told)
+    if needed.low > free + stored:
         remedy = "free disk space, or link results/ to a larger disk: ln -s /large/disk results"
         return Need("Disk", str(results), "missing", told, remedy)
-    return Need("Disk", str(results), "here" if needed.high <= free else "unknown", told)
+    return Need("Disk", str(results), "here" if needed.high <= free + stored else "unknown", told)
 
 
 def package_needs(config: Config, scripts: Path, cache: Path) -> list[Need]:

@@ -1,0 +1,68 @@
+"""The seconds of one network evaluation: as stated, as measured, as counted from the model's files, or as assumed."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from pathlib import Path
+
+from ..._config.schema import Config
+from ..._models.network_cost import UNET_OPERATIONS
+from ..._models.saved_files import find_model, hub_cache, parameter_counts
+from ...errors import VidmemError
+from ..sizing.costs import CostModel
+from ..sizing.published_sizes import PUBLISHED
+from .inversion_cost import CORE_SPEED, DENOISERS, PASS_S, InversionCost, denoiser_cost
+from .rates import Rate, evaluation_rate
+from .rule_work import Work
+from .workload import frames_made
+
+ASSUMED_PARAMETERS = 1e9
+PIXELS_PER_LATENT = 64
+LARGEST_PIXEL_MODEL = 64
+"""Side in pixels up to which a model that is not here is taken to have no autoencoder."""
+
+
+def model_rate(work: Work, known: Sequence[Rate], costs: CostModel, inversions: Mapping[str, InversionCost]) -> Rate:
+    """The rate of some network evaluations, without the start of a job.
+
+    Args:
+        known: measured rates of the device that `costs` is for.
+        inversions: see configured_costs.
+    """
+    config = costs.audit.config
+    model = costs.audit.model(work.name)
+    frames = frames_made(model).high
+    path = Path(model["path"])
+    reference = f"reference_models/{path.name}" if path.parent == Path(config["train"]["output"]) else model["path"]
+    if work.name in config["estimate"]["seconds"]:
+        seconds = config["estimate"]["seconds"][work.name]
+        source = f"config key estimate.seconds.{work.name}"
+    elif rate := evaluation_rate(known, work.rule, model) or evaluation_rate(known, work.rule, model | {"path": reference}):
+        return rate
+    elif config["device"] == "cpu":
+        operations, origin = _operations(model | {"frames": frames})
+        seconds = operations / CORE_SPEED + PASS_S
+        source = f"{origin}, at an assumed {CORE_SPEED / 1e9:g} GFLOP/s of a core"
+    elif inversion := inversions.get(work.name):
+        seconds = inversion.evaluation_s
+        source = f"counted from its configuration, at {inversion.speed_text()} of {inversion.machine.name}"
+    else:
+        seconds = costs.evaluation_s(work.name) * frames / model["frames"]
+        source = "assumed from the pixels of a sample"
+    return Rate(model["path"], "", "evaluation", seconds, 0.0, source)
+
+
+def _operations(model: Config) -> tuple[float, str]:
+    """Floating-point operations of an evaluation, and how they were found."""
+    with suppress(VidmemError, OSError):  # the preflight says which file is damaged
+        folder = find_model(model["path"], model["revision"], hub_cache())
+        if folder and (found := denoiser_cost(model, folder, parameter_counts(folder, model["variant"]))):
+            return found[1].operations, "counted from its configuration"
+    counts = PUBLISHED[model["path"]].counts if model["path"] in PUBLISHED else {}
+    parameters = next((counts[name] for name in DENOISERS if name in counts), ASSUMED_PARAMETERS)
+    latents = model["frames"] * math.prod(model["size"])
+    if max(model["size"]) > LARGEST_PIXEL_MODEL:
+        latents /= PIXELS_PER_LATENT
+    return UNET_OPERATIONS * parameters * latents, f"assumed for a U-Net of {parameters / 1e6:,.0f} million parameters"
