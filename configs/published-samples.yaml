@@ -38,3 +38,4 @@ controls: {clips: 3, twins: 3, candidates: 40, camera: 1, scenes: 1}
 obtain:
   ../data/real-sets/ucf/training: &fetch python benchmarks/repeat_figures.py ucf --only-fetch
   ../data/real-sets/ucf/generated: *fetch
+estimate: {clips: {ucf101: 110}}

@@ -11,7 +11,7 @@ from ..._config.schema import Config
 from ..._models.network_cost import UNET_OPERATIONS
 from ..._models.saved_files import find_model, hub_cache, parameter_counts
 from ...errors import VidmemError
-from ..sizing.costs import CostModel
+from ..sizing.costs import LARGEST_PIXEL_MODEL, CostModel
 from ..sizing.published_sizes import PUBLISHED
 from .inversion_cost import CORE_SPEED, DENOISERS, PASS_S, InversionCost, denoiser_cost
 from .rates import Rate, evaluation_rate
@@ -20,8 +20,6 @@ from .workload import frames_made
 
 ASSUMED_PARAMETERS = 1e9
 PIXELS_PER_LATENT = 64
-LARGEST_PIXEL_MODEL = 64
-"""Side in pixels up to which a model that is not here is taken to have no autoencoder."""
 
 
 def model_rate(work: Work, known: Sequence[Rate], costs: CostModel, inversions: Mapping[str, InversionCost]) -> Rate:

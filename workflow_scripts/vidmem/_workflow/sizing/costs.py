@@ -18,6 +18,10 @@ from .table import cost_table, costs_of
 Wildcards = Mapping[str, str]
 LONGEST_CPU_JOB_S = 4 * 3600
 """A job gets more threads until it ends within this time on a slow core."""
+LARGEST_PIXEL_MODEL = 64
+"""Side in pixels up to which a model is taken to have no autoencoder."""
+PIXEL_MODEL_FACTOR = 10
+"""Such a denoiser sees 64 times the positions of a latent one, and is assumed to have a sixth of its parameters."""
 
 
 class Cost(NamedTuple):
@@ -127,6 +131,8 @@ class CostModel:
             subjects: list[dict[str, str]] = [{}]
         else:
             names = [name for name in self._all_sets() if name.partition("-")[0] in row.sets]
+            if rule in ("read_corpus", "read_features"):  # also the corpora that are only inverted
+                names = [f"corpus-{name}" for name in self.audit.read]
             subjects = [{row.wildcard: name if row.wildcard == "set" else name.partition("-")[2]} for name in names]
         if row.by_kind:
             subjects = [subject | {"kind": kind} for subject in subjects for kind in self._indexed_kinds(subject["corpus"])]
@@ -220,6 +226,8 @@ class CostModel:
         """The stated or assumed seconds of a GPU for one pass of one sample through the denoiser of a model."""
         keys = self.audit.model(model)
         assumed = cost_table()["denoiser_s_per_megapixel"] * keys["frames"] * math.prod(keys["size"]) / 1e6
+        if max(keys["size"]) <= LARGEST_PIXEL_MODEL:
+            assumed *= PIXEL_MODEL_FACTOR
         return self.audit.config["estimate"]["seconds"].get(model, assumed)
 
 
