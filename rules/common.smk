@@ -175,14 +175,28 @@ def share_of_cores(jobs=config["shards"], gpus=0):
 _requests = Requests(CostModel(audit, own_environments=invocation.deploys_software), invocation.default_resources())
 
 
-def threads_of(rule_name, locally=1):
-    """Threads of a rule's jobs: on a cluster those that their work needs, and else `locally`."""
-    return lambda wildcards: _requests.threads(rule_name, wildcards) if invocation.is_for_cluster else locally
+def threads_of(rule_name, locally=None):
+    """Threads of a rule's jobs: on a cluster those that their work needs, and else `locally`.
+
+    Without `locally`, a job gets the same here as on a cluster, as far as --cores allows.
+    """
+    return lambda wildcards: locally if locally and not invocation.is_for_cluster else _requests.threads(rule_name, wildcards)
 
 
 def resources_of(rule_name):
     """GPUs, memory and time of a rule's jobs. They follow from its row in vidmem/_workflow/sizing/costs.yaml."""
     return _requests.resources(rule_name)
+
+
+def site_of_jobs(wildcards):
+    """Where the jobs will run, and with which limits: the fields of the preflight's Site."""
+    return {
+        "executor": "" if invocation.is_local else invocation.executor,
+        "default_resources": invocation.default_resources(),
+        "rule_settings": invocation.rule_settings(),
+        "limits": invocation.limits(),
+        "deploys_software": invocation.deploys_software,
+    }
 
 
 def keep_layout():

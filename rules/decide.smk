@@ -16,6 +16,7 @@ rule decide:
     priority: 3  # the verdict waits for it
     conda:
         "../envs/media.yaml"
+    threads: threads_of("decide")
     resources:
         **resources_of("decide"),
     params:

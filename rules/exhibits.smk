@@ -45,6 +45,7 @@ for subject, files in FILES.items():
         priority: int(subject in ("detection", "matches"))  # the page waits for them longest
         conda:
             TORCH_ENVIRONMENT if subject == "inversion" else "../envs/media.yaml"
+        threads: threads_of(f"show_{subject}")
         resources:
             **resources_of(f"show_{subject}"),
         params:
@@ -115,6 +116,7 @@ rule write_content:
     priority: 3  # people wait for it
     conda:
         "../envs/media.yaml"
+    threads: threads_of("write_content")
     resources:
         **resources_of("write_content"),
     params:

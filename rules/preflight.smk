@@ -17,6 +17,7 @@ rule preflight:
         command=called_as(),
         # If Snakemake makes an environment for each stage, the stages do not use the packages of the present environment.
         packaged=not invocation.deploys_software,
+        site=site_of_jobs,
     script:
         "../workflow_scripts/preflight.py"
 

@@ -17,6 +17,8 @@ rule gather_motion:
         "results/{run}/benchmarks/gather_motion/{set}.tsv"
     conda:
         "../envs/media.yaml"
+    resources:
+        **resources_of("gather_motion"),
     params:
         search=EXACT,
         motion=audit.motion_search,
@@ -39,6 +41,8 @@ rule scan_motion:
         "results/{run}/benchmarks/scan_motion/{set}.{slice}.tsv"
     conda:
         "../envs/media.yaml"
+    resources:
+        **resources_of("scan_motion"),
     params:
         slices=lambda wildcards: len(audit.slices_of(corpus_of_set(wildcards))),
         motion=audit.motion_search,
@@ -58,6 +62,8 @@ rule merge_motion:
         "results/{run}/benchmarks/merge_motion/{set}.tsv"
     conda:
         "../envs/media.yaml"
+    resources:
+        **resources_of("merge_motion"),
     params:
         code=digest_of("merge_motion"),
     script:
@@ -83,9 +89,9 @@ rule search_controls:
         "results/{run}/benchmarks/search_controls/{corpus}.{part}.tsv"
     conda:
         DESCRIPTOR_ENVIRONMENT
-    threads: share_of_cores(len(audit.sample_shards), WHOLE_GPUS)
+    threads: threads_of("search_controls", share_of_cores(len(audit.sample_shards), WHOLE_GPUS))
     resources:
-        gpu=WHOLE_GPUS,
+        **resources_of("search_controls"),
     params:
         search=EXACT,
         motion=audit.motion_search,

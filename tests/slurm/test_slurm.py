@@ -97,3 +97,20 @@ def test_duplicates_are_found_across_shards_as_on_one_machine(cluster, project):
     assert (folder / "results/slurm/keep.txt").read_text().split() == ["early.mp4", "late.mp4", "whole.mp4"]
     for name in ("pairs.csv", "split.csv"):
         assert (folder / "results/slurm" / name).read_text() == (folder / "results/local" / name).read_text()
+
+
+def test_a_module_keeps_its_arrays_and_its_local_rules(cluster, project):
+    folder = project()
+    module = 'module vidmem:\n    snakefile: "Snakefile"\n    config: config\nuse rule * from vidmem as vidmem_*\n'
+    (folder / "outer.smk").write_text(module)
+    target = "results/smoke/data/corpus-tiny/shards-clips.json"
+    run = Run(cluster, folder, target, "--snakefile", "outer.smk", *changed(folder, "shards", 2))
+    assert run.wait() == 0, run.text()[-6000:]
+    assert [("_" in job["id"], job["what"].startswith("rule_vidmem_read_corpus")) for job in run.jobs()] == [(True, True)] * 2
+    assert (folder / "results/smoke/sharding.json").exists()
+
+
+def test_the_preflight_reads_the_limits_of_the_partition(cluster, project):
+    run = Run(cluster, project(), "preflight", "--set-resources", "decide:runtime=3d", *SMOKE)
+    assert run.wait() == 1
+    assert "decide: a job asks for 4,320 minutes, and partition debug grants 2,880" in run.text()

@@ -40,6 +40,7 @@ def test_the_profile_of_a_release_makes_an_array_of_every_sharded_rule(rules):
 def test_jobs_of_a_part_state_how_many_there_are(rules):
     """Which shards are a part's depends on it: files of another number must not pass for theirs."""
     parted = {name: text for name, text in rules.items() if "{part}" in outputs(text)}
+    del parted["search_controls"]  # its part is one shard of the controls, which is its input
     searches = {
         f"search_{what}" for what in ("content", "regions", "motion", "videos", "negatives", "real_motion", "duplicates")
     }
@@ -53,7 +54,7 @@ def test_every_rule_that_is_submitted_takes_its_requests_from_its_row_of_the_cos
     assert submitted.keys() - cost_table()["rules"].keys() == set()
     for name, text in submitted.items():
         assert re.search(rf'resources_of\(("{name}"|\w+_RULE)\)', text), name
-        if "threads:" in text or max(costs_of(name).threads) > 1:
+        if "\n    threads:" in text or max(costs_of(name).threads) > 1:
             assert re.search(rf'threads_of\(("{name}"|\w+_RULE)', text), name
 
 

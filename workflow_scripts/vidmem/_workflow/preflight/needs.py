@@ -11,7 +11,7 @@ from ..estimate.quantities import size_of
 from ..estimate.workload import Span
 
 STATES = {"here": "here", "fetch": "to fetch", "missing": "MISSING", "unknown": "unknown"}
-SECTIONS = ("Weights", "Models", "Lists", "Training data", "Memory", "Disk", "Packages")
+SECTIONS = ("Weights", "Models", "Lists", "Training data", "Memory", "Jobs", "Disk", "Packages")
 """Sections of the page. A user can follow the remedies in this order: data is downloaded with the help of lists."""
 
 

@@ -28,6 +28,8 @@ from .first_pass import first_pass_by_size, with_chosen_first_pass
 from .given_paths import is_dataset, is_folder, is_list
 from .training_steps import sample_names_key
 
+FEW_BYTES = 10**10
+"""Size of the files that one shard may hold, however few they are: some hours of video."""
 FEW_FILES = 200
 """Training clips up to which one job of each kind reads and describes them all: more would cost more than they save."""
 PAIRS = 40
@@ -324,7 +326,10 @@ def _follow_folders(settings: _Keys, stored: _Keys, asked: str) -> _Keys:
         print(_CROPS_ONLY * bool(stored), end="", file=sys.stderr)
     metric = stored.get("motion", {}).get("metric") or "cofs" * anew
     corpus["frames"] = 16 if moves or frames > 1 or (anew and coverage != "whole") else 1
-    settings["shards"] = max(stored.get("shards", 1), 1 if len(training) <= FEW_FILES else 2)
+    if "shards" in stored or (not stored and _is_small(training)):
+        settings["shards"] = max(stored.get("shards", 1), 1 if len(training) <= FEW_FILES else 2)
+    else:  # the workflow shards it by its size
+        settings.pop("shards", None)
     settings |= (
         {"controls": stored.get("controls") or _few_controls(len(training))} if not stored or "controls" in stored else {}
     )
@@ -334,6 +339,13 @@ def _follow_folders(settings: _Keys, stored: _Keys, asked: str) -> _Keys:
         report = stored.get("report", {"pairs": PAIRS})
         return {"run": settings["run"], "coverage": coverage} | settings | ({"report": report} if any_moves else {})
     return settings
+
+
+def _is_small(training: Sequence[Item]) -> bool:
+    """Whether one job reads all training items."""
+    if len(training) > FEW_FILES:
+        return False
+    return sum(map(os.path.getsize, filter(os.path.isfile, {item.place.file for item in training}))) <= FEW_BYTES
 
 
 def _few_controls(files: int) -> _Keys:

@@ -115,6 +115,8 @@ class CostModel:
     def threads(self, rule: str, wildcards: Wildcards) -> int:
         """The threads of a job on a cluster."""
         threads, most = costs_of(rule).threads
+        if costs_of(rule).scans and any(own["large"] for _, own in self._each_set(rule, wildcards)):
+            return most
         slow_s = _seconds(self.job_terms(rule, wildcards), "cpu") * cost_table()["margins"]["cpu"]
         while threads < most and slow_s / threads > LONGEST_CPU_JOB_S:
             threads = min(most, 2 * threads)

@@ -239,25 +239,25 @@ rules:
   score_clips: {wildcard: set, sets: *searched, seconds: *table_s, memory_mb: *table_mb}
   fit_detectors: {wildcard: model, sets: [generated], when: [guided]}
   judge_detectors: {min_mb: 3000}
-  decide: &exhibit {min_mb: 3000, seconds: *table_s, memory_mb: *table_mb}
-  show_corpus: *exhibit
+  decide: &scanning {threads: [1, 8], scans: true, min_mb: 3000, seconds: *table_s, memory_mb: *scan_mb}
+  show_corpus: &exhibit {min_mb: 3000, seconds: *table_s, memory_mb: *table_mb}
   show_prompts: {min_mb: 3000}
   show_labels: *exhibit
   show_validation: {<<: *exhibit, seconds: {<<: *table_s, job: 1.7}}
   show_calibration: {<<: *exhibit, seconds: {<<: *table_s, job: 3.4}}
-  show_memorization: {<<: *exhibit, seconds: {<<: *table_s, job: 3.4}}
+  show_memorization: {<<: *scanning, seconds: {<<: *table_s, job: 3.4, corpus_keyframes * large * compare_content: 1800}}
   show_matches: {<<: *exhibit, seconds: {<<: *table_s, job: 5.7}}
   show_detection: {min_mb: 3000, seconds: {job: 0.6}}
   show_regions: {<<: *exhibit, when: [regions]}
   show_mitigation: {min_mb: 3000}
   show_inversion: {min_mb: 3000}
   show_literature:
-    {when: [on_request], threads: [4, 16], min_mb: 3000,
+    {when: [on_request], threads: [4, 16], scans: true, min_mb: 3000,
      seconds: {job: 3.0, samples: 0.5, samples * corpus_keyframes * compare_content: 4},
      memory_mb: *scan_mb}
   save_clips: {wildcard: model, sets: [generated], seconds: *table_s, memory_mb: *table_mb}
-  find: {when: [on_request], threads: [4, 4]}
+  find: {when: [on_request], threads: [4, 8], scans: true}
   explain_figure: {when: [on_request]}
-  write_content: {when: [whole], seconds: {<<: *table_s, job: 1.7}, memory_mb: *table_mb}
+  write_content: {<<: *scanning, when: [whole], seconds: {<<: *table_s, job: 1.7}}
   write_verdict: {seconds: {<<: *table_s, job: 1.7}, memory_mb: *table_mb}
   write_report: {threads: [2, 2], seconds: {<<: *table_s, job: 9.1}, memory_mb: *table_mb}

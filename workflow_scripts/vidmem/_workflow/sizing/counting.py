@@ -225,7 +225,8 @@ def _rows_of(path: Path) -> float:
     size = path.stat().st_size
     blocks = []
     with path.open("rb") as file:
-        for start in spread(range(0, size, BLOCK_BYTES), SAMPLED_BLOCKS):
+        step = max(BLOCK_BYTES, size // SAMPLED_BLOCKS)
+        for start in range((step - BLOCK_BYTES) // 2, size, step):  # the middle of each stretch
             file.seek(start)
             blocks.append(file.read(BLOCK_BYTES))
     text = b"".join(blocks)

@@ -93,8 +93,7 @@ def _shard_corpus(audit: Audit, name: str, fewest: int, is_stated: bool, recorde
     if is_stated:
         return corpus
     needed = max(fewest, shards_by_size(audit, name, size))
-    folder = Path(audit.root, "data", f"corpus-{name}")
-    stored = any(folder.glob("*")) and (recorded.shards if recorded else shards_of_files([folder], "clip_id", fewest))
+    stored = _stored_shards(Path(audit.root, "data", f"corpus-{name}"), recorded, fewest)
     if not stored:
         return corpus._replace(shards=needed, origin="size")
     if recorded and recorded.fractions != fractions:
@@ -103,13 +102,22 @@ def _shard_corpus(audit: Audit, name: str, fewest: int, is_stated: bool, recorde
     return corpus._replace(shards=stored, origin="stored")
 
 
+def _stored_shards(folder: Path, recorded: Sharding | None, usual: int) -> int | None:
+    """The shards of a corpus in the stored run; None if nothing of it has been read."""
+    if not any(folder.glob("*")):
+        return None
+    if recorded and recorded.origin != "stated":
+        return recorded.shards
+    return shards_of_files([folder], "clip_id", usual)  # a start that stated a number may have read nothing with it
+
+
 def _stored_sample_shards(audit: Audit, record: Config, corpora: Mapping[str, Sharding], fewest: int) -> int | None:
     """The sample shards of the stored run; None if it has stored nothing that depends on them."""
     root = Path(audit.root)
     has_inversions = any(root.glob("inversion/*/*"))
     if not has_inversions and not any(root.glob("data/*/*")):
         return None
-    if "sample_shards" in record:
+    if any(keys["origin"] != "stated" for keys in record.get("corpora", {}).values()):
         return record["sample_shards"]
     stored = [min(corpus.shards, MOST_SAMPLE_SHARDS) for corpus in corpora.values() if corpus.origin == "stored"]
     usual = max(*stored, record.get("gpus", 0)) if stored else fewest
@@ -125,7 +133,8 @@ def _cut_scans(audit: Audit, name: str, corpus: Sharding, recorded: Sharding | N
     else:
         # Releases kept no record, and had neither slices nor blocks.
         is_of_release = not recorded and not (root / "slices").exists() and not (root / "curation").exists()
-        is_scanned = is_of_release and any(root.glob(f"negatives-motion/{name}/*.parquet"))
+        matches = [f"matches/generated-{model}/*.motion.parquet" for model in audit.models_of(name, audit.models)]
+        is_scanned = is_of_release and any(any(root.glob(files)) for files in (f"negatives-motion/{name}/*.parquet", *matches))
         is_curated = is_of_release and (root / f"prompts/signals-{name}.parquet").exists()
         corpus = corpus._replace(
             slices=1 if is_scanned else _slices_by_size(audit, name),

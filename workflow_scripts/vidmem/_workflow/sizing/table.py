@@ -22,6 +22,7 @@ class RuleCosts(NamedTuple):
         when: quantities that must not be 0 for an audit to have such a job.
         gpu: what it may use a GPU for; see gpu_uses.
         threads: fewest and most threads on a cluster.
+        scans: whether it gets the most with any large corpus, because it may scan that more than its terms foresee.
         min_mb, min_minutes: the least that it requests.
         seconds: product of factors -> CPU seconds of a job for each unit of it.
         memory_mb: the same for its peak memory, in MB.
@@ -34,6 +35,7 @@ class RuleCosts(NamedTuple):
     when: Sequence[str] = ()
     gpu: Sequence[str] = ()
     threads: Sequence[int] = (1, 1)
+    scans: bool = False
     min_mb: int = 2000
     min_minutes: int = 0
     seconds: Mapping[str, float] = MappingProxyType({"job": 0.3})

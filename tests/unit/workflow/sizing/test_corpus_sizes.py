@@ -1,0 +1,66 @@
+"""The cheap count of a corpus is near that of its full listing."""
+
+import io
+import tarfile
+from pathlib import Path
+
+import pandas as pd
+import pytest
+
+from sized_audits import films, sized
+from vidmem._workflow.sizing import counting
+
+
+def size_of(*sources):
+    return sized(films(sources=sources)).size_of("films")
+
+
+def webvid(rows):
+    """Its captions get longer, so that the first lines would mislead."""
+    captions = ["word " * (1 + 40 * row // rows) for row in range(rows)]
+    return pd.DataFrame({"videoid": range(rows), "name": captions, "duration": "PT00H00M19S"})
+
+
+@pytest.mark.parametrize(("ending", "parts"), [("csv", 1), ("csv", 40), ("parquet", 1)])
+def test_a_long_list_is_sampled(ending, parts):
+    Path("lists").mkdir()
+    table = webvid(30_000)
+    for part in range(parts):
+        getattr(table[part::parts], f"to_{ending}")(f"lists/{part}.{ending}", index=False)
+    webvid(70).to_csv("val.csv")
+    size = size_of({"kind": "webvid", "path": "lists"}, {"kind": "webvid", "path": "val.csv", "split": "heldout"})
+    assert size.items == pytest.approx(30_070, rel=0.1)
+    assert (size.heldout, size.images, size.video_s, size.origin) == (70, 0, 19, "lists")
+
+
+def test_the_test_list_of_ucf101_is_held_out():
+    for name, group, count in (("trainlist01", 1, 1200), ("testlist01", 2, 300)):
+        Path(f"{name}.txt").write_text("".join(f"A/v_A_g0{group}_c{clip}.avi\n" for clip in range(count)))
+    assert size_of({"kind": "ucf101", "path": "trainlist01.txt"})[:2] == (1500, 300)
+
+
+def test_a_folder_is_counted_by_its_names_and_a_link_is_followed_once():
+    Path("data/inner").mkdir(parents=True)
+    for name in ("a.mp4", "a.txt", "inner/b.MOV", "inner/c.png", "._a.mp4"):
+        Path("data", name).touch()
+    Path("data/inner/back").symlink_to("..")
+    assert size_of({"kind": "folder", "path": "data"})[:3] == (3, 0, 1)
+
+
+def test_the_first_tars_stand_for_all(monkeypatch):
+    monkeypatch.setattr(counting, "FIRST_ITEMS", 5)
+    Path("tars").mkdir()
+    for number in range(4):
+        with tarfile.open(f"tars/{number}.tar", "w") as tar:
+            for key in range(8):
+                member = tarfile.TarInfo(f"{number}{key}.jpg")
+                member.size = 3
+                tar.addfile(member, io.BytesIO(b"abc"))
+    assert size_of({"kind": "webdataset", "path": "tars"})[:3] == (32, 0, 32)
+
+
+@pytest.mark.parametrize("name", ["list.csv", "list.parquet", "list.json", "list.xlsx"])
+def test_a_damaged_list_is_left_to_the_checks(name):
+    Path(name).write_bytes(b"\x00\xff no list")
+    assert size_of({"kind": "webvid", "path": name}).origin == "unknown"
+    assert sized(films(50, [{"kind": "webvid", "path": name}])).size_of("films").items == 50

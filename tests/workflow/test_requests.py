@@ -1,0 +1,47 @@
+"""The jobs that Snakemake plans are those of the cost model, and keep their requests in a module."""
+
+import re
+from collections import Counter
+
+import yaml
+
+from sized_audits import films, sized
+from vidmem._workflow.sizing.costs import CostModel
+from vidmem._workflow.sizing.requests import Requests
+from vidmem._workflow.sizing.table import cost_table, costs_of
+
+MODULE = 'module vidmem:\n    snakefile: "Snakefile"\n    config: config\nuse rule * from vidmem as vidmem_*\n'
+
+
+def pairs(job, line):
+    """The names and values in a line of a printed job."""
+    return dict(re.findall(r"(\w+)=([^,]+)", "".join(re.findall(rf"^ +{line}: (.*)", job, re.MULTILINE))))
+
+
+def test_the_jobs_of_a_module_ask_for_what_they_need(project, run, monkeypatch):
+    folder = project()
+    monkeypatch.chdir(folder)
+    stated = films(400_000, shards=3, sample_shards=2)
+    (folder / "sized.yaml").write_text(yaml.safe_dump(stated))
+    (folder / "outer.smk").write_text(MODULE)
+    profile = folder / "profiles/slurm/profile.yaml"
+    own = "set-resources: {vidmem_decide: {runtime: 7}}\n"
+    (folder / "site").mkdir()
+    (folder / "site/profile.yaml").write_text(own + profile.read_text().replace("# slurm_", "slurm_"))
+    call = ("-n", "--cores", "64", "--snakefile", "outer.smk", "--workflow-profile", "site", "--configfile", "sized.yaml")
+    text = run(folder, *call, "--", "vidmem_all").text
+    jobs = re.findall(r"^rule vidmem_(\w+):\n((?: .*\n)+)", text, re.MULTILINE)
+    jobs = [(rule, job) for rule, job in jobs if rule in cost_table()["rules"]]
+    model = CostModel(sized(stated))
+    requests = Requests(model)
+    counts = Counter(rule for rule, _ in jobs)
+    sharded = [rule for rule in cost_table()["rules"] if costs_of(rule).split]
+    assert {rule: counts[rule] for rule in (*counts, *sharded)} == {rule: len(model.jobs(rule)) for rule in (*counts, *sharded)}
+    for rule, job in jobs:
+        resources = pairs(job, "resources")
+        threads = int("".join(re.findall(r"threads: (\d+)", job)) or 1)
+        expected = requests.of_job(rule, pairs(job, "wildcards"))
+        expected = expected._replace(runtime=7) if rule == "decide" else expected
+        assert (threads, int(resources["mem_mb"]), int(resources["runtime"])) == expected, rule
+        place = ("gpu", "a100") if rule == "generate_clips" else ("cpu", None)
+        assert (resources["slurm_partition"], resources.get("gpu_model")) == place, rule
