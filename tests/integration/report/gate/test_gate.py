@@ -72,7 +72,7 @@ def of_a_fraction(fraction, seed=0):
     sources = [{"name": "webvid", "fraction": fraction, "seed": seed}]
     made["models"]["m"]["coverage"] = {
         "mode": "whole",
-        "generated": {"present_s": 80},
+        "generated": {"present_s": 80, "lost_s": 0},
         "part": {"n_searched": int(7800 * fraction), "n_listed": 7800, "sources": sources},
     }
     return made
