@@ -27,7 +27,7 @@ def calibrate(inputs, calibration, block, motion, both: bool, seed: int, scores:
     references = {kind: ReferenceShards.listed(real, listed) for kind, (real, _, listed) in lists.items()}
     corpus = Corpus(references, stated_footage(references["content"]), MotionComparison.of(motion, inputs.background), {}, both)
     if path := getattr(inputs, "sources", ""):
-        corpus = replace(corpus, sources=Sources(load_tables([path])))
+        corpus = replace(corpus, sources=Sources.load(path))
     controls = Queries({kind: listed_features(made, listed) for kind, (_, made, listed) in lists.items()})
     if settings.whole:
         frames = Frames.listed(inputs.frames)

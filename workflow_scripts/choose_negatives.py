@@ -1,10 +1,10 @@
 """Choose the training clips that the calibration looks up among the others: their regions are described, too."""
 
 from vidmem._base.logs import start_logging
-from vidmem._base.store import load_table, save_json
+from vidmem._base.store import save_json
 from vidmem._sources.table import Sources
 
 if "snakemake" in globals():
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
-    sources = Sources(load_table(snakemake.input[0]))
+    sources = Sources.load(snakemake.input[0])
     save_json(snakemake.output[0], sources.real_items(snakemake.params.negatives, snakemake.params.seed))

@@ -3,7 +3,6 @@
 from functools import partial
 from typing import Any
 
-from vidmem._base.store import save_table
 from vidmem._datasets.clip_frames import Frames
 from vidmem._pipeline.records import Corpus
 from vidmem._pipeline.scans import scans_of
@@ -20,4 +19,4 @@ if "snakemake" in globals():
     corpus = Corpus({"content": ReferenceShards.listed(snakemake.input.references, "content")}, footage)
     with scans_of(snakemake):
         sources = find_sources(corpus, snakemake.params.setting, corpora[name]["sources"], settings)
-    save_table(snakemake.output[0], sources.table)
+    sources.save(snakemake.output[0])

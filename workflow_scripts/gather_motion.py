@@ -3,7 +3,7 @@
 from dataclasses import replace
 from typing import Any
 
-from vidmem._base.store import load_table, load_tables
+from vidmem._base.store import load_tables
 from vidmem._pipeline.controls import controls_by_motion
 from vidmem._pipeline.motion_jobs import moving_corpus, moving_queries
 from vidmem._pipeline.real_motion import search_real_motion
@@ -28,6 +28,6 @@ if "snakemake" in globals():
         else:
             search(queries, corpus, settings)
         if inputs.excerpts:
-            corpus = replace(corpus, sources=Sources(load_table(inputs.sources)))
+            corpus = replace(corpus, sources=Sources.load(inputs.sources))
             search_real_motion(corpus, load_tables(inputs.excerpts), settings)
     gathered.save(snakemake.output.requests, snakemake.output.fields)

@@ -15,7 +15,7 @@ from vidmem._sources.table import Sources
 if "snakemake" in globals():
     snakemake: Any
     settings, part = start_job(snakemake), (int(snakemake.wildcards.part), snakemake.params.parts)
-    corpus = replace(listed_corpus(snakemake.input.references), sources=Sources(load_table(snakemake.input.sources)))
+    corpus = replace(listed_corpus(snakemake.input.references), sources=Sources.load(snakemake.input.sources))
     excerpts = load_table(snakemake.input.excerpts)
     with scans_of(snakemake):
         negatives = search_negatives(corpus, excerpts, settings, part)

@@ -15,7 +15,7 @@ if "snakemake" in globals():
     settings = start_job(snakemake)
     inputs = snakemake.input
     corpus = moving_corpus(inputs.content, inputs.motion, inputs.background, snakemake.params.motion)
-    corpus = replace(corpus, sources=Sources(load_table(inputs.sources)))
+    corpus = replace(corpus, sources=Sources.load(inputs.sources))
     part = int(snakemake.wildcards.part), snakemake.params.parts
     with scans_of(snakemake):
         save_table(snakemake.output[0], search_real_motion(corpus, load_table(inputs.excerpts), settings, part))

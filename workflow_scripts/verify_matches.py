@@ -22,10 +22,10 @@ if "snakemake" in globals():
     settings, inputs, params, name = start_job(snakemake), snakemake.input, snakemake.params, snakemake.wildcards.set
     footage, real = Frames.listed(inputs.frames, params.corpora).recordings, f"corpus-{params.corpus}"
     corpus = Corpus({"content": ReferenceShards.listed(inputs.references, "content")}, partial(footage, real))
-    corpus = replace(corpus, sources=Sources(load_table(inputs.sources)))
+    corpus = replace(corpus, sources=Sources.load(inputs.sources))
     with scans_of(snakemake):
         if name == real:
-            windows = excerpts_of(corpus.clips("clip_id", "split", "status"), corpus.sources, [], settings)
+            windows = excerpts_of(corpus.clip_shards, corpus.sources, [], settings)
             tests = search_negatives(corpus, windows, settings, (int(snakemake.wildcards.part), params.parts)).table(
                 "verification"
             )

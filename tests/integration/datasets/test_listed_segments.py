@@ -120,7 +120,7 @@ def test_the_metadata_of_a_folder_cuts_its_videos(root):
     fill(root, {"metadata.csv": "file_name,start,end,text,who\na.mp4,0,1,dawn,x\na.mp4,3,,noon,y"})
     found = {name: (item.caption, item.row.line, item.scene) for name, item in footage(root).items()}
     assert found == {"a.mp4 (0 to 1 s)": ("dawn", 2, "a.mp4"), "a.mp4 (from 3 s)": ("noon", 3, "a.mp4")}
-    assert [*column_values(found, "who", folder_source(root)).values()] == ["x", "y"]
+    assert [*dict(column_values(zip(found, found), "who", folder_source(root))).values()] == ["x", "y"]
     assert [*footage(root, include=["*.mp4"])] == ["a.mp4"]
 
 

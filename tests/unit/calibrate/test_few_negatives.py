@@ -6,6 +6,7 @@ import numpy as np
 import pandas as pd
 import pytest
 
+from vidmem._base.clip_shards import ClipShards
 from vidmem._calibrate.threshold_choice import choose_thresholds, unless_by_chance
 from vidmem._datasets.recording import Recording
 from vidmem._pipeline.real_items import excerpts_of, motion_excerpts_of
@@ -22,7 +23,9 @@ def corpus():
     provenance = json.dumps({"recording": Recording("file", "", "folder", 8, (96, 96), frames=32).stated()})
     splits = ["member"] * 1000 + ["heldout"] * 10
     clips = pd.DataFrame({"clip_id": names, "split": splits, "status": "ok", "provenance": provenance, "fps": 8.0})
-    return clips, Sources(clips.assign(is_training=clips["split"] == "member", training_source=["one"] * 500 + names[500:]))
+    return ClipShards.of(clips), Sources(
+        clips.assign(is_training=clips["split"] == "member", training_source=["one"] * 500 + names[500:])
+    )
 
 
 @pytest.mark.parametrize(("sample_s", "n_videos"), [(2.0, 220), (8.0, 440)])
@@ -52,4 +55,4 @@ def test_single_frames_use_up_no_source_that_is_a_negative_by_itself():
     videos = [Recording("file", "", "folder", fps, (96, 96), frames=frames) for *_, fps, frames in rows]
     clips = clips.assign(split="member", status="ok", provenance=[json.dumps({"recording": one.stated()}) for one in videos])
     sources = Sources(clips.assign(is_training=True))
-    assert excerpts_of(clips, sources, [np.array([2.0])], SETTINGS)["group"].map(sources.of).nunique() >= 199
+    assert excerpts_of(ClipShards.of(clips), sources, [np.array([2.0])], SETTINGS)["group"].map(sources.of).nunique() >= 199

@@ -11,6 +11,7 @@ Both also carry the recipe: a digest of the parameters of the job that wrote the
 
 from __future__ import annotations
 
+import os
 import re
 import struct
 import zlib
@@ -135,6 +136,19 @@ def sign_table(content: bytes) -> bytes:
     """Write the CRC-32 of a Parquet file over the eight zeros that its metadata holds for it."""
     place = _place_of_crc(content)
     return content[:place] + f"{_table_crc(content, place):08x}".encode() + content[place + 8 :]
+
+
+def sign_table_file(file: BinaryIO) -> None:
+    """Do what sign_table does to a Parquet file that is open for reading and writing, without holding it in memory."""
+    file.seek(-8, os.SEEK_END)
+    metadata_start = file.seek(-8 - int.from_bytes(file.read(4), "little"), os.SEEK_END)
+    place = metadata_start + _place_of_crc(file.read())
+    file.seek(0)
+    crc = 0
+    while block := file.read(2**20):
+        crc = zlib.crc32(block, crc)
+    file.seek(place)
+    file.write(f"{crc:08x}".encode())
 
 
 def check_table(path: Path | str, content: bytes) -> None:

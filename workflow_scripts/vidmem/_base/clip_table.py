@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import heapq
 import json
 from collections.abc import Iterable, Sequence
 from typing import Any
@@ -84,7 +85,6 @@ def query_clips(clips: pd.DataFrame) -> list[str]:
     return list(kept[held_out]["clip_id"])
 
 
-def choose_negatives(clip_ids: Sequence[str], count: int, seed: int) -> list[str]:
+def choose_negatives(clip_ids: Iterable[str], count: int, seed: int) -> list[str]:
     """A seeded sample of at most `count` references, sorted; it does not depend on the order of `clip_ids`."""
-    ranked = sorted(clip_ids, key=lambda clip_id: (seed_of("negatives", seed, clip_id), clip_id))
-    return sorted(ranked[:count])
+    return sorted(heapq.nsmallest(count, clip_ids, key=lambda clip_id: (seed_of("negatives", seed, clip_id), clip_id)))

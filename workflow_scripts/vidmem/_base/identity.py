@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import re
+from collections.abc import Iterable
 
 from ..errors import VidmemError
 
@@ -14,6 +15,25 @@ WINDOW = re.compile(r"-w\d+(?=(-repeat\d+)?$)")
 def hash_text(*parts: object) -> str:
     """SHA-256 of values joined by a unit separator, as hexadecimal digits."""
     return hashlib.sha256("\x1f".join(str(part) for part in parts).encode()).hexdigest()
+
+
+class TextHash:
+    """The hash_text of values that come one by one."""
+
+    def __init__(self, parts: Iterable[str] = ()) -> None:
+        self._digest = hashlib.sha256()
+        self._separator = ""
+        for part in parts:
+            self.add(part)
+
+    def add(self, part: str) -> None:
+        """Take in the next value."""
+        self._digest.update((self._separator + part).encode())
+        self._separator = "\x1f"
+
+    def hexdigest(self) -> str:
+        """The hash of the values so far."""
+        return self._digest.hexdigest()
 
 
 def shard_of(identity: str, shards: int) -> int:

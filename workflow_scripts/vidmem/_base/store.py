@@ -15,6 +15,7 @@ import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from functools import lru_cache
+from itertools import chain
 from pathlib import Path
 from types import TracebackType
 from typing import TYPE_CHECKING, Any, BinaryIO
@@ -23,7 +24,7 @@ import numpy as np
 
 from .._compat.formats import format_of, read_columns, with_former_columns, with_former_keys
 from ..errors import VidmemError
-from .checksums import TABLE_KEYS, CheckedFile, append_checksums, check_table, damaged, sign_table
+from .checksums import TABLE_KEYS, CheckedFile, append_checksums, check_table, damaged, sign_table, sign_table_file
 from .formula_text import guard_text, unguarded_text
 from .machine.faults import raise_if_machine_fault
 from .machine.file_locks import lock_file, released_path
@@ -245,14 +246,45 @@ class ArrayWriter:
 
 def save_table(path: Path | str, table: pd.DataFrame) -> None:
     """Save a table as Parquet with its checksum."""
-    import pyarrow as arrow
     import pyarrow.parquet as parquet
 
-    columns, memory = arrow.Table.from_pandas(with_former_columns(path, table), preserve_index=False), io.BytesIO()
-    noted = format_of(path) | dict(zip(TABLE_KEYS, (_JOB["recipe"], "0" * 8)))
-    parquet.write_table(columns.replace_schema_metadata({**(columns.schema.metadata or {}), **noted}), memory)
+    memory = io.BytesIO()
+    parquet.write_table(_as_stored(path, table), memory)
     content = sign_table(memory.getvalue())
     write_atomic(path, lambda file: file.write(content))
+
+
+def save_table_parts(path: Path | str, parts: Iterable[pd.DataFrame]) -> None:
+    """Save a table that comes in one or more parts with the same types. Memory holds one part at a time."""
+    import pyarrow.parquet as parquet
+
+    tables = (_as_stored(path, part) for part in parts)
+    first = next(tables)
+    with writing(path) as file:
+        with parquet.ParquetWriter(file, first.schema) as writer:
+            for table in chain([first], tables):
+                writer.write_table(table)
+        sign_table_file(file)
+
+
+def _as_stored(path: Path | str, table: pd.DataFrame) -> Any:
+    """A table of Arrow whose metadata has room for the checksum."""
+    import pyarrow as arrow
+
+    columns = arrow.Table.from_pandas(with_former_columns(path, table), preserve_index=False)
+    noted = format_of(path) | dict(zip(TABLE_KEYS, (_JOB["recipe"], "0" * 8)))
+    return columns.replace_schema_metadata({**(columns.schema.metadata or {}), **noted})
+
+
+def load_table_parts(path: Path | str) -> Iterator[pd.DataFrame]:
+    """Yield the parts of a saved table with the columns that it was saved with. Errors: see load_table."""
+    import pyarrow.parquet as parquet
+
+    check_table(path, Path(path).read_bytes())
+    with open(path, "rb") as file:
+        table = parquet.ParquetFile(file)
+        for number in range(table.num_row_groups):
+            yield table.read_row_group(number, use_threads=False).to_pandas(use_threads=False)
 
 
 def load_table(path: Path | str, columns: Iterable[str] | None = None) -> pd.DataFrame:

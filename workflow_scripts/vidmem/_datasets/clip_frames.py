@@ -2,17 +2,19 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
 from pathlib import Path
+from typing import NamedTuple
 
 import numpy as np
 import pandas as pd
 
-from .._base.clip_table import usable
+from .._base.clip_shards import ClipShards
 from .._base.shards import load_shards
-from .._base.store import CheckedArray, load_table
-from ..errors import ClipError, VidmemError
+from .._base.store import CheckedArray, stacked
+from ..errors import USABLE, ClipError, VidmemError
 from .listing import find_items
 from .reading import read_clips
 from .recording import Recording
@@ -26,8 +28,18 @@ def _span(video: Recording, frame: int, length: int) -> range:
     return range(first, min(video.frames, first + length))
 
 
+class _Clip(NamedTuple):
+    """What is needed of a row of a clip table. `place` has the array, first row and number of rows of its stored frames."""
+
+    n_frames: int
+    fps: float
+    pixels: str
+    provenance: str
+    place: tuple[str, int, int] | None
+
+
 class Frames:
-    """Frames of many clips.
+    """Frames of many clips. The rows of a large corpus are read when they are first asked for.
 
     Args:
         clips: paths of clip tables, a table for each shard of each set.
@@ -39,28 +51,49 @@ class Frames:
     """
 
     def __init__(self, clips: Sequence[str], frames: Sequence[str], corpora: Mapping[str, dict] | None = None):
-        tables = []
         self.frames: dict = {}
-        self._stored: dict = {}
+        self._known: dict[tuple[str, str], _Clip] = {}
         self._open: dict = {}
         self._kept: dict[tuple[str, int, int], Recording] | None = None
         self._windows: dict[tuple, np.ndarray] = {}
         self.lost: dict[tuple[str, str], str] = {}  # videos that could not be read again, with the reason
         self.corpora = {f"corpus-{name}": corpus for name, corpus in (corpora or {}).items() if not corpus["keep_frames"]}
-        stored = {path.removesuffix(".frames.npy"): path for path in frames}
-        for table_path in clips:
-            table, name = load_table(table_path), Path(table_path).parent.name
-            path = stored.pop(table_path.removesuffix(".clips.parquet"), "")
-            if path:
-                rows = usable(table)
-                places = zip(rows["clip_id"], rows["first"], rows["count"])
-                self._stored |= {(name, clip_id): (path, int(first), int(count)) for clip_id, first, count in places}
-            elif name not in self.corpora and not usable(table)["provenance"].str.contains('"recording": {', regex=False).all():
-                raise VidmemError("the frames of every set", "none", table_path, "keep_frames: true")
-            tables.append(table.assign(set=name))
-        if stored:
-            raise VidmemError("a clip table beside every frame array", "none", min(stored.values()))
-        self.clips = pd.concat(tables, ignore_index=True)
+        self._arrays = {path.removesuffix(".frames.npy") + ".clips.parquet": path for path in frames}
+        if stray := self._arrays.keys() - set(clips):
+            raise VidmemError("a clip table beside every frame array", "none", self._arrays[min(stray)])
+        tables: dict[str, list[str]] = {}
+        for path in clips:
+            tables.setdefault(Path(path).parent.name, []).append(path)
+        self.sets = {name: ClipShards(paths) for name, paths in tables.items()}
+        for name, shards in self.sets.items():
+            if shards.is_held:
+                self._note(name, next(shards.each())["clip_id"].tolist())
+
+    @cached_property
+    def clips(self) -> pd.DataFrame:
+        """The whole clip table of all sets. For a corpus that may be large, use `sets`."""
+        return stacked([clips.assign(set=name) for name, shards in self.sets.items() for clips in shards.each()])
+
+    def look_up(self, name: str, clip_ids: Iterable[str]) -> None:
+        """Read the rows of many clips of a set together, which is faster than one by one."""
+        new = [clip_id for clip_id in clip_ids if (name, clip_id) not in self._known]
+        if new and name in self.sets:
+            self._note(name, new)
+
+    def _note(self, name: str, clip_ids: list[str]) -> None:
+        for row in self.sets[name].located(clip_ids).itertuples():
+            table = self.sets[name].paths[row.shard]
+            place = None
+            if row.status in USABLE:
+                if table in self._arrays:
+                    place = self._arrays[table], int(row.first), int(row.count)
+                elif name not in self.corpora and '"recording": {' not in row.provenance:
+                    raise VidmemError("the frames of every set", "none", table, "keep_frames: true")
+            self._known[name, row.clip_id] = _Clip(int(row.count), float(row.fps), row.pixels, row.provenance, place)
+
+    def _clip(self, name: str, clip_id: str) -> _Clip | None:
+        self.look_up(name, [clip_id])
+        return self._known.get((name, clip_id))
 
     @classmethod
     def listed(cls, paths: Sequence[Path | str], corpora: Mapping[str, dict] | None = None) -> Frames:
@@ -79,25 +112,27 @@ class Frames:
         Raises:
             VidmemError: the footage has changed since its descriptors were computed.
         """
-        for key in ({(name, clip_id) for clip_id in clip_ids} & self._stored.keys()) - self.frames.keys():
-            path, first, count = self._stored[key]
-            if path not in self._open:
-                self._open[path] = CheckedArray(path)
-            self.frames[key] = self._open[path][first : first + count]
-        absent = {clip_id for clip_id in clip_ids if (name, clip_id) not in self.frames}
-        for clip_id in [*absent]:
-            if video := self.recording(name, clip_id):
-                count = self._rows.at[(name, clip_id), "count"]
-                if name not in self.corpora or not self._rows.at[(name, clip_id), "pixels"]:
-                    self.frames[name, clip_id] = np.stack([video.fitted(one) for _, one, _ in video.pictures(range(count))])
-                    absent.remove(clip_id)
+        wanted = sorted({clip_id for clip_id in clip_ids if (name, clip_id) not in self.frames})
+        self.look_up(name, wanted)
+        absent = {}
+        for clip_id in wanted:
+            if not (clip := self._known.get((name, clip_id))):
+                continue
+            if clip.place:
+                path, first, count = clip.place
+                if path not in self._open:
+                    self._open[path] = CheckedArray(path)
+                self.frames[name, clip_id] = self._open[path][first : first + count]
+            elif (video := self.recording(name, clip_id)) and (name not in self.corpora or not clip.pixels):
+                self.frames[name, clip_id] = np.stack([video.fitted(one) for _, one, _ in video.pictures(range(clip.n_frames))])
+            else:
+                absent[clip_id] = clip.pixels
         if not absent or name not in self.corpora:
             return
         corpus = self.corpora[name]
         read = read_clips(corpus, name.removeprefix("corpus-"), find_items(corpus["sources"], absent))
         again = {row["clip_id"]: (row["pixels"], pictures) for row, pictures in read}
-        chosen = self.clips[(self.clips["set"] == name) & self.clips["clip_id"].isin(absent)]
-        for clip_id, pixels in zip(chosen["clip_id"], chosen["pixels"]):
+        for clip_id, pixels in absent.items():
             found, pictures = again.get(clip_id, ("", None))
             if not pixels or found != pixels:
                 hint = "the footage changed while the audit ran: run it again"
@@ -131,18 +166,15 @@ class Frames:
             yield from ((self.of(*one), self.of(*other)) for one, other in group)
             self.frames.clear()
 
-    @cached_property
-    def _rows(self) -> pd.DataFrame:
-        return self.clips.set_index(["set", "clip_id"]).sort_index()
-
     def recording(self, name: str, clip_id: str) -> Recording | None:
         """The source of a video that was searched whole; None for any other clip."""
-        if (name, clip_id) in self._stored or (name, clip_id) not in self._rows.index:
-            return None
-        return Recording.of_provenance(self._rows.at[(name, clip_id), "provenance"])
+        clip = self._clip(name, clip_id)
+        return Recording.of_provenance(clip.provenance) if clip and not clip.place else None
 
     def recordings(self, name: str, clip_ids: Iterable[str]) -> dict[str, Recording]:
         """The footage of clips of a set: the source of a whole video, or the frames of a window. Errors: see `read`."""
+        clip_ids = list(clip_ids)
+        self.look_up(name, clip_ids)
         videos = {clip_id: self._kept_window(name, clip_id) or self.recording(name, clip_id) for clip_id in clip_ids}
         self.read(name, [clip_id for clip_id, video in videos.items() if not video])
         found = {clip_id: video or self._held(name, clip_id) for clip_id, video in videos.items()}
@@ -156,19 +188,19 @@ class Frames:
 
         The arrays stay mapped, and must not be overwritten. Windows of arrays that are no longer listed are dropped.
         """
-        for place in kept.keys() - self._stored.values():
+        for place in kept.keys() - {clip.place for clip in self._known.values()}:
             del kept[place]
         self._kept = kept
 
     def _kept_window(self, name: str, clip_id: str) -> Recording | None:
-        place = self._stored.get((name, clip_id))
-        return self._kept.get(place) if self._kept and place else None
+        clip = self._clip(name, clip_id)
+        return self._kept.get(clip.place) if self._kept and clip and clip.place else None
 
     def _held(self, name: str, clip_id: str) -> Recording:
         frames = self.of(name, clip_id)
         video = Recording.of_frames(frames, self.fps(name, clip_id) if len(frames) > 1 else 0.0, frames.shape[1:3])
-        if self._kept is not None and (name, clip_id) in self._stored:
-            self._kept[self._stored[name, clip_id]] = video
+        if self._kept is not None and (place := self._known[name, clip_id].place):
+            self._kept[place] = video
         return video
 
     def read_around(self, name: str, places: Iterable[tuple[str, int]], length: int = _SHOWN, fitted: bool = False) -> None:
@@ -176,6 +208,7 @@ class Frames:
         wanted: dict[str, set[int]] = {}
         for clip_id, frame in places:
             wanted.setdefault(clip_id, set()).add(frame)
+        self.look_up(name, wanted)
         videos = {clip_id: self.recording(name, clip_id) for clip_id in wanted}
         self.read(name, [clip_id for clip_id, video in videos.items() if not video])
         for clip_id, video in ((clip_id, video) for clip_id, video in videos.items() if video):
@@ -202,6 +235,7 @@ class Frames:
 
     def middle_frames(self, name: str, clip_ids: Sequence[str]) -> list[np.ndarray]:
         """The middle frame of some clips of a set, uint8 [H, W, 3] each."""
+        self.look_up(name, clip_ids)
         videos = {clip_id: self.recording(name, clip_id) for clip_id in clip_ids}
         places = [(clip_id, video.frames // 2 if video else 0) for clip_id, video in videos.items()]
         self.read_around(name, places, 1, True)
@@ -209,8 +243,13 @@ class Frames:
 
     def fps(self, name: str, clip_id: str) -> float:
         """Frames per second of a clip."""
-        return self._rates[name, clip_id]
+        self.look_up(name, [clip_id])
+        return self._known[name, clip_id].fps
 
-    @cached_property
-    def _rates(self) -> dict[tuple[str, str], float]:
-        return dict(zip(zip(self.clips["set"], self.clips["clip_id"]), self.clips["fps"].astype(float)))
+
+def sets_of(frames: Frames) -> Mapping[str, ClipShards]:
+    """The clip tables of some frames, by set. Programs for releases may give any object that has the table `clips`."""
+    if hasattr(frames, "sets"):
+        return frames.sets
+    tables = {str(name): ClipShards.of(clips) for name, clips in frames.clips.groupby("set")}
+    return defaultdict(lambda: ClipShards.of(frames.clips[:0]), tables)

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+import os
 from collections import defaultdict
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from itertools import groupby
+from operator import itemgetter
 from pathlib import Path, PurePosixPath
 from typing import Any
 
@@ -11,6 +14,7 @@ from .._base.folder_walk import walk_folder
 from .._base.lists.list_cells import cell_text
 from .._base.lists.list_columns import find_columns
 from .._base.lists.list_files import Rows, open_list, own_reader
+from .._base.packed import PackedSort
 from ..errors import VidmemError
 from .folders.caption_lists import ENDINGS, FILES, MOST, key_of
 from .formats.cells import holds_media
@@ -29,18 +33,41 @@ def tables_of(dataset: Mapping[str, Any]) -> list[Path]:
     return sorted(tables, key=lambda path: (path.suffix.lower() == ".json", len(path.parts)))[:MOST]
 
 
-def column_values(files: Collection[str], column: str, dataset: Mapping[str, Any]) -> dict[str, str]:
-    """File -> its value in a column. A table may name a file by its path, or by a name or stem that only it has.
+def column_values(files: Iterable[tuple[str, Any]], column: str, dataset: Mapping[str, Any]) -> Iterator[tuple[Any, str]]:
+    """Yield the key of each file that has a value in a column, and that value.
+
+    A table may name a file by its path, or by a name or stem that only it has. Files and rows are sorted together by the start
+    of their names, so that only namesakes are unpacked at once.
 
     Args:
-        files: paths as the folder or the list of the data set states them.
+        files: paths as the folder or the list of the data set states them, each with a key that PackedSort can hold.
 
     Raises:
         VidmemError: a file has two different values, or a table with the column has a row that cannot be read.
     """
-    parts = _parts(dataset)
-    values = _in_own_rows({name: parts[name] for name in files if name in parts}, column)
-    return values | _by_file([file for file in files if file not in values], column, dataset)
+    of_parts = _in_own_rows(_parts(dataset), column)
+    entries = PackedSort()
+    for file, key in files:
+        if file in of_parts:
+            yield key, of_parts[file]
+        else:
+            entries.extend([[_start_of_name(file), "file", file, key]])
+    root = Path(dataset["path"])
+    for table in tables_of(dataset):
+        folder = str(table.parent.relative_to(root)) if root.is_dir() else ""
+        for where, stated, value in _rows(table, column):
+            entries.extend(
+                [[_start_of_name(os.path.join(folder, stated)), "row", len(entries), [where, folder, stated, value]]]
+            )
+    for _, group in groupby(entries, key=itemgetter(0)):
+        namesakes = list(group)
+        own = [(file, key) for _, kind, file, key in namesakes if kind == "file"]
+        values = _by_file([file for file, _ in own], [row for _, kind, _, row in namesakes if kind == "row"], column)
+        yield from ((key, values[file]) for file, key in own if file in values)
+
+
+def _start_of_name(path: str) -> str:
+    return os.path.basename(key_of(path.replace("\\", "/"))).partition(".")[0]
 
 
 def _parts(dataset: Mapping[str, Any]) -> dict[str, Row]:
@@ -67,21 +94,18 @@ def _named(column: str, names: Sequence[str]) -> str | None:
     return next((name for name in names if name.strip().casefold() == column.casefold()), None)
 
 
-def _by_file(files: Collection[str], column: str, dataset: Mapping[str, Any]) -> dict[str, str]:
+def _by_file(files: Collection[str], rows: Iterable[Sequence[str]], column: str) -> dict[str, str]:
     by_path = {key_of(file.replace("\\", "/")): file for file in files}
     short_names = _short_names([*by_path])
-    root = Path(dataset["path"])
     values: dict[str, str] = {}
     by_short_name = defaultdict[str, set[str]](set)
-    for table in tables_of(dataset):
-        folder = table.parent.relative_to(root) if root.is_dir() else Path()
-        for where, stated, value in _rows(table, column):
-            if file := by_path.get(key_of(folder / stated)) or by_path.get(key_of(stated)):
-                if values.setdefault(file, value) != value:
-                    got = f"{values[file]!r} and {value!r}"
-                    raise VidmemError(f"one {column} for {stated!r}", got, where, "a file belongs to one source")
-            elif path := short_names.get(key_of(PurePosixPath(stated).name)):
-                by_short_name[by_path[path]].add(value)  # the row may also be of an absent file with the same name
+    for where, folder, stated, value in rows:
+        if file := by_path.get(key_of(os.path.join(folder, stated))) or by_path.get(key_of(stated)):
+            if values.setdefault(file, value) != value:
+                got = f"{values[file]!r} and {value!r}"
+                raise VidmemError(f"one {column} for {stated!r}", got, where, "a file belongs to one source")
+        elif path := short_names.get(key_of(PurePosixPath(stated).name)):
+            by_short_name[by_path[path]].add(value)  # the row may also be of an absent file with the same name
     return {file: min(found) for file, found in by_short_name.items() if len(found) == 1} | values
 
 

@@ -7,12 +7,12 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import PurePosixPath
 from typing import Any, NamedTuple
 
 from ..errors import VidmemError
-from .timed_names import recordings_of
+from .timed_names import cut_in, recordings_of
 
 AUTO, FILES, FOLDERS, SCENES = "auto", "files", "folders", "scenes"
 """Values of the setting. Any other value is a column or a pattern."""
@@ -79,27 +79,33 @@ def named_sources(files: Sequence[File], setting: str, datasets: Sequence[Mappin
     Raises:
         VidmemError: a wrong pattern, or a setting that gives no training file a source.
     """
-    if setting == SCENES:
-        return {}
+    return dict(each_source(files, setting, datasets))
+
+
+def each_source(files: Iterable[File], setting: str, datasets: Sequence[Mapping[str, Any]]) -> Iterator[tuple[str, Source]]:
+    """Yield the items of named_sources, for a corpus that may be too large for a dictionary. `files` is iterated repeatedly."""
     if setting == FILES:
-        return {file.clip_id: Source(_own_name(file, datasets), "their files") for file in files}
-    if setting == AUTO:
-        return _recognized(files)
-    if setting == FOLDERS:
-        names = {file.clip_id: file.name.rpartition("/")[0] for file in files}
-        found_by = "their folders"
+        yield from ((file.clip_id, Source(_own_name(file, datasets), "their files")) for file in files)
+    elif setting == AUTO:
+        yield from _recognized(files).items()
+    elif setting == FOLDERS:
+        yield from _stated(((file, file.name.rpartition("/")[0]) for file in files), files, "their folders")
     elif column := column_of(setting):
-        names = _in_column(files, column, datasets)
-        found_by = f"the column {column}"
-    else:
+        yield from _stated(_in_column(files, column, datasets), files, f"the column {column}")
+    elif setting != SCENES:
         pattern = _compiled(setting)
-        names = {file.clip_id: _matched(pattern, file.name) for file in files}
-        found_by = f"the pattern {pattern.pattern}"
-    training = [file for file in files if not file.is_held_out]
-    if training and not any(names.get(file.clip_id) for file in training):
-        got = f"no source for {training[0].name!r}, nor for any other file"
+        yield from _stated(((file, _matched(pattern, file.name)) for file in files), files, f"the pattern {pattern.pattern}")
+
+
+def _stated(names: Iterable[tuple[File, str]], files: Iterable[File], found_by: str) -> Iterator[tuple[str, Source]]:
+    has_training_source = False
+    for file, name in names:
+        if name:
+            has_training_source |= not file.is_held_out
+            yield file.clip_id, Source(name, found_by)
+    if not has_training_source and (first := next((file for file in files if not file.is_held_out), None)):
+        got = f"no source for {first.name!r}, nor for any other file"
         raise VidmemError(f"sources of the training files by {found_by}", got, WHERE, CHOICES)
-    return {clip_id: Source(name, found_by) for clip_id, name in names.items() if name}
 
 
 def ways_in_words(found_by: Iterable[str]) -> str:
@@ -112,15 +118,12 @@ def _own_name(file: File, datasets: Sequence[Mapping[str, Any]]) -> str:
     return file.name if file.dataset == datasets[0]["name"] else f"{file.dataset}: {file.name}"
 
 
-def _in_column(files: Sequence[File], column: str, datasets: Sequence[Mapping[str, Any]]) -> dict[str, str]:
+def _in_column(files: Iterable[File], column: str, datasets: Sequence[Mapping[str, Any]]) -> Iterator[tuple[File, str]]:
     from .source_column import column_values
 
-    names: dict[str, str] = {}
     for dataset in datasets:
-        own = [file for file in files if file.dataset == dataset["name"]]
-        values = column_values({file.name for file in own}, column, dataset)
-        names |= {file.clip_id: values.get(file.name, "") for file in own}
-    return names
+        own = ((file.name, list(file)) for file in files if file.dataset == dataset["name"])
+        yield from ((File(*fields), value) for fields, value in column_values(own, column, dataset))
 
 
 def _compiled(setting: str) -> re.Pattern[str]:
@@ -138,8 +141,14 @@ def _matched(pattern: re.Pattern[str], path: str) -> str:
     return "_".join(filter(None, found.groups())) or found[0]
 
 
-def _recognized(files: Sequence[File]) -> dict[str, Source]:
+def _recognized(all_files: Iterable[File]) -> dict[str, Source]:
     """The sources by common conventions. One that holds nearly all training files is what the model was meant to learn."""
+    files = []
+    n_training = 0
+    for file in all_files:
+        n_training += not file.is_held_out
+        if _by_convention(file) or cut_in(file.name.rpartition("/")[2]):
+            files.append(file)
     found = _by_times(files) | {file.clip_id: source for file in files if (source := _by_convention(file))}
     paths = {(file.dataset, file.name, found[file.clip_id]) for file in files if file.clip_id in found}
     paths = {path for path in paths if path[2].found_by != LISTED}  # the cameras of an episode have one file name
@@ -149,7 +158,7 @@ def _recognized(files: Sequence[File]) -> dict[str, Source]:
         if (source := found.get(file.clip_id)) and source in ambiguous:
             found[file.clip_id] = source._replace(name=str(PurePosixPath(file.name).parent / source.name))
     sizes = Counter(found.get(file.clip_id) for file in files if not file.is_held_out)
-    most = MAX_RECOGNIZED_SHARE * sizes.total()
+    most = MAX_RECOGNIZED_SHARE * n_training
     return {clip_id: source for clip_id, source in found.items() if sizes[source] <= most}
 
 

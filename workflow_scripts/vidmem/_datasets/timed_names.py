@@ -72,17 +72,19 @@ def recordings_of(names: Mapping[str, str]) -> dict[str, str]:
     >>> recordings_of({"a": "talk-00.01.00.000-00.01.02.000-seg1.mp4", "b": "VID_20240101_120000.mp4"})
     {'a': 'talk'}
     """
-    cuts = {}
-    for key, name in names.items():
-        stem, ending = os.path.splitext(name)
-        has_ending = ending[1:].isalnum() and not ending[1:].removesuffix("s").isdigit()  # a folder of frames has none
-        if ending.lower() not in IMAGE_SUFFIXES and (cut := _cut_of(stem if has_ending else name)):
-            cuts[key] = cut
+    cuts = {key: cut for key, name in names.items() if (cut := cut_in(name))}
     joined = _without_cut_numbers([*cuts.values()])
     named = defaultdict[str, dict[str, Cut]](dict)
     for key, cut in cuts.items():
         named[joined.get(cut.recording, cut.recording)][key] = cut
     return {key: recording for recording, own in named.items() for key in _credible(own)}
+
+
+def cut_in(name: str) -> Cut | None:
+    """The range in the name of a video's file or folder; None if it has none."""
+    stem, ending = os.path.splitext(name)
+    has_ending = ending[1:].isalnum() and not ending[1:].removesuffix("s").isdigit()  # a folder of frames has none
+    return None if ending.lower() in IMAGE_SUFFIXES else _cut_of(stem if has_ending else name)
 
 
 def _cut_of(stem: str) -> Cut | None:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 import pandas as pd
 
 from .._base.identity import video_of
@@ -116,16 +118,18 @@ def _with_scenes(findings: pd.DataFrame, sources: Sources, is_held_out: bool) ->
     # Takes of one source that are not known as such also raise a calibrated threshold. So a pair need not be flagged to
     # count as close: it is enough that it reaches the papers' threshold.
     is_close = findings["flagged"] | ((findings["score"] >= PAPER_THRESHOLD) & ~findings["grade"].isin(["", TEMPLATE]))
-    shown = findings.loc[is_content & is_close & ~findings["memorized"], "source"].map(video_of)
-    scene_is = shown.map(_kinds_of_scenes(sources)).astype(object).reindex(findings.index)
+    shown = findings.loc[is_content & is_close & ~findings["memorized"], "source"]
+    scene_is = shown.map(partial(_kind_of_scene, sources)).astype(object).reindex(findings.index)
     if is_held_out:
         scene_is = scene_is.mask((scene_is == RARE_SCENE) & (findings["score"] < findings["memorized_from"]))
     return findings.assign(scene_is=scene_is.fillna("").astype("str"))
 
 
-def _kinds_of_scenes(sources: Sources) -> dict[str, str]:
-    """Training video -> RARE_SCENE or COMMON_SCENE. A rare scene whose source is known needs no guess, and is absent."""
-    sizes = sources.scene_sizes
-    is_rare = (sizes <= max(MAX_USUAL_TAKES, MAX_SCENE_SHARE * sources.n_distinct)) & (2 * sizes < sources.n_distinct)
-    is_known = sizes.index.isin(sources.training.loc[sources.training["found_by"] != "", "clip_id"])
-    return dict.fromkeys(sizes.index[~is_rare], COMMON_SCENE) | dict.fromkeys(sizes.index[is_rare & ~is_known], RARE_SCENE)
+def _kind_of_scene(sources: Sources, clip_id: str) -> str:
+    """RARE_SCENE or COMMON_SCENE for a training item. A rare scene whose source is known needs no guess, and has ''."""
+    if not sources.is_training(clip_id):
+        return ""
+    size = sources.scene_size(clip_id)
+    if size > max(MAX_USUAL_TAKES, MAX_SCENE_SHARE * sources.n_distinct) or 2 * size >= sources.n_distinct:
+        return COMMON_SCENE
+    return "" if sources.has_known_source(video_of(clip_id)) else RARE_SCENE

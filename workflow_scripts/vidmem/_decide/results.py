@@ -12,13 +12,14 @@ from typing import Any, TypeVar
 
 import pandas as pd
 
+from .._base.clip_shards import ClipShards
 from .._base.machine.system import relative
 from .._base.statistics import IntervalRule
-from .._base.store import load_csv, load_table, load_tables
+from .._base.store import load_csv, load_table, load_tables, stacked
 from .._calibrate.thresholds import Threshold, load_in_force
 from .._config.audit import described
 from .._datasets.clip_frames import Frames
-from .._extract.clip_features import ClipFeatures, listed_clips, listed_features
+from .._extract.clip_features import ClipFeatures, listed_features
 from .._metrics.motion_comparison import MotionComparison
 from .._metrics.registry import KINDS, REGIONS
 from .._search.references import ReferenceShards
@@ -51,6 +52,7 @@ class Results:
         self._files = {relative(path, root): str(path) for path in files}
         self._read: dict[Hashable, pd.DataFrame] = {}
         self.computed: dict[Hashable, Any] = {}
+        self._clip_shards: dict[str, ClipShards] = {}
         self._matched_sources: dict[str, Sources] = {}
         self._decisions: dict[tuple[str, str], Mapping[tuple[str, str, str], str]] = {}
 
@@ -138,10 +140,15 @@ class Results:
             self._decisions[path, model] = decided_pairs(path, samples, training)
         return self._decisions[path, model]
 
+    def clip_shards(self, clips: str) -> ClipShards:
+        """Clip table of a set, as a stream or by id."""
+        if clips not in self._clip_shards:
+            self._clip_shards[clips] = ClipShards.listed(self.files(f"data/{clips}/shards-*.json")[0])
+        return self._clip_shards[clips]
+
     def clips(self, clips: str) -> pd.DataFrame:
-        """Clip table of a set."""
-        path = self.files(f"data/{clips}/shards-*.json")[0]
-        return self.read_once(partial(listed_clips, path), path)
+        """The whole clip table of a set of samples or controls. For a corpus, which may be large, use `clip_shards`."""
+        return self.read_once(lambda: stacked(list(self.clip_shards(clips).each())), ("clips", clips))
 
     def features(self, clips: str, kind: str, chosen: Iterable[str] | None = None) -> ClipFeatures:
         """Features of a set of clips, of all or of the chosen ones; see listed_features."""
@@ -173,7 +180,7 @@ class Results:
         paths = self.files(f"data/corpus-{corpus}/sources.parquet")
 
         def load() -> Sources:
-            return Sources(load_table(paths[0]) if paths else None)
+            return Sources.load(paths[0]) if paths else Sources()
 
         return self.compute_once(load, ("sources", corpus))
 

@@ -23,7 +23,7 @@ from .._pipeline.decide import decide
 from .._pipeline.extract import extract
 from .._pipeline.folder import RunFolder
 from .._pipeline.listed_videos import sample_videos, training_videos
-from .._pipeline.real_items import CLIP_COLUMNS, excerpts_of
+from .._pipeline.real_items import excerpts_of
 from .._pipeline.records import Matches, Queries
 from .._pipeline.search import search
 from .._pipeline.settings import settings_of
@@ -67,7 +67,7 @@ class GrowingAudit:
         self._corpus = self._run.with_sources(self._run.as_corpus(extract(training, self._settings)))
         self._controls = self._run.as_queries("controls", extract(self._run.controls(), self._settings))
         self._run.save_validation(self._corpus)
-        self._real_clips = self._corpus.clips(*CLIP_COLUMNS)
+        self._real_clips = self._corpus.clip_shards
 
         self._shards = SampleShards(self._audit, f"generated-{self._model}")
         self._matches = Matches(Queries({}), self._corpus)

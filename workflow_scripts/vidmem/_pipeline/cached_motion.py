@@ -64,7 +64,7 @@ class CachedMotionSearch:
     @cached_property
     def _corpus_hash(self) -> str:
         """Hash of all in the corpus that the matches depend on."""
-        parts = [self._corpus.sources.table.drop(columns="neighbours").to_csv()]
+        parts = [self._corpus.sources.digest]
         for number in range(len(self._references)):
             parts.append(_hash_of(self._references.shard(number), self._references.names(number)))
         return hash_text(*parts)

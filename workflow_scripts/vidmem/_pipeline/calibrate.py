@@ -36,7 +36,7 @@ from .._verify.candidates import GROUP_SEARCH_DEPTH, keyframes_of, look_up
 from .._verify.grades import HELD_OUT, LEFT_OUT
 from ..errors import ClipError
 from .controls import search_controls
-from .real_items import CLIP_COLUMNS, excerpts_of
+from .real_items import excerpts_of
 from .real_motion import matches_by, motion_thresholds, search_real_motion
 from .records import Baseline, Corpus, Matches, Negatives, Queries, Settings
 from .search import search, videos_of
@@ -90,7 +90,7 @@ def search_real_videos(corpus: Corpus, samples: Queries, settings: Settings) -> 
     Returns:
         The negatives for `calibrate`, and the matches of the held-out videos, which are the baseline of the rates.
     """
-    excerpts = excerpts_of(corpus.clips(*CLIP_COLUMNS), corpus.sources, [seconds_of(samples.clips)], settings)
+    excerpts = excerpts_of(corpus.clip_shards, corpus.sources, [seconds_of(samples.clips)], settings)
     matches = search_negatives(corpus, excerpts, settings)
     held_out = search_held_out(matches, excerpts, settings)
     return Negatives(excerpts, matches.content, matches.verification), held_out

@@ -86,7 +86,7 @@ class RunFolder:
         """Find and save the training sources of the corpus."""
         config = self._audit.config
         sources = find_sources(corpus, setting_of(config), config["corpora"][self._corpus]["sources"], self._settings)
-        self._save(f"data/{self._sets['corpus']}/sources", sources.table)
+        sources.save(self.root / f"data/{self._sets['corpus']}/sources.parquet")
         return replace(corpus, sources=sources)
 
     def controls(self) -> Iterator[Video]:
@@ -133,7 +133,7 @@ class RunFolder:
         """Save the best score of each sample and of each held-out video, by every metric."""
         limits = limits_of(thresholds, self._settings.metrics.values())
         self._save_best_scores("generated", samples.queries.clips, samples, limits)
-        self._save_best_scores("corpus", held_out.corpus.clips("clip_id", "prompt_id"), held_out, limits)
+        self._save_best_scores("corpus", held_out.corpus.clip_shards.held_out, held_out, limits)
 
     def _save_best_scores(self, role: str, clips: pd.DataFrame, matches: Matches, limits: dict[str, float]) -> None:
         scores = best_scores(clips, [matches.table("content"), matches.table("motion")], limits)

@@ -16,7 +16,7 @@ from .._calibrate.negatives import MIN_LENGTH_SHARE, MOTION_S, items_of
 from .._calibrate.threshold_choice import choose_thresholds, unless_by_chance
 from .._metrics.registry import Metric, aligning_metrics
 from .cached_motion import CachedMotionSearch
-from .real_items import CLIP_COLUMNS, motion_excerpts_of
+from .real_items import motion_excerpts_of
 from .records import Corpus, Settings
 
 
@@ -89,4 +89,4 @@ def motion_thresholds(
 
 
 def _fixed_excerpts(corpus: Corpus, settings: Settings) -> pd.DataFrame:
-    return motion_excerpts_of(corpus.clips(*CLIP_COLUMNS), corpus.sources, settings)
+    return motion_excerpts_of(corpus.clip_shards, corpus.sources, settings)

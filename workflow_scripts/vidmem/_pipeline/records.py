@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 import numpy as np
 import pandas as pd
 
+from .._base.clip_shards import ClipShards
 from .._base.store import load_tables
 from .._config.audit import CALIBRATED
 from .._config.coverage import LONGEST_VIDEO_S
@@ -199,8 +200,13 @@ class Corpus:
         """Finds the versions of its items among the training items, and remembers them."""
         return VersionFinder(self.references["content"], self.footage, self.sources)
 
+    @cached_property
+    def clip_shards(self) -> ClipShards:
+        """Its clip table, as a stream or by id."""
+        return ClipShards(clips for clips, *_ in self.references["content"].files)
+
     def clips(self, *columns: str) -> pd.DataFrame:
-        """Some columns of its clip table."""
+        """Some columns of its whole clip table. An audit uses `clip_shards`, because its corpus may be large."""
         return load_tables([clips for clips, *_ in self.references["content"].files], columns)
 
     def held_out(self, kind: str) -> ClipFeatures:

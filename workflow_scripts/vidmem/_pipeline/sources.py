@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import json
 import os
-from collections import Counter
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 import numpy as np
@@ -16,10 +15,11 @@ from .._base.identity import video_of
 from .._datasets.folders.set_files import SetFiles, has_own_files
 from .._datasets.folders.trainer_folders import REGULARIZATION, TrainerFolders
 from .._datasets.listing import list_source
-from .._datasets.source_names import SCENES, WHERE, File, Source, named_sources
+from .._datasets.source_names import SCENES, WHERE, File, Source, each_source
 from .._search.references import OpenReferences, ReferenceShards
+from .._sources.naming import SortedFiles, stated_sources
 from .._sources.relations import MIN_ALIKE_SCORE
-from .._sources.table import TYPES, Sources
+from .._sources.table import Sources
 from .._sources.versions import VersionFinder
 from .._verify.candidates import keyframes_of, look_up
 from ..errors import VidmemError
@@ -41,19 +41,19 @@ def find_sources(corpus: Corpus, setting: str, datasets: Sequence[Mapping[str, A
     Raises:
         VidmemError: see named_sources; or SCENES is asked for, and one scene holds too many files.
     """
-    clips = corpus.clips("clip_id", "source", "split", "status", "provenance")
-    return sources_of(files_of(usable(clips)), corpus, setting, datasets, settings)
+    parts = corpus.clip_shards.each("clip_id", "source", "split", "status", "provenance")
+    return sources_of((file for clips in parts for file in files_of(usable(clips))), corpus, setting, datasets, settings)
 
 
 def sources_of(
-    files: Sequence[File], corpus: Corpus, setting: str, datasets: Sequence[Mapping[str, Any]], settings: Settings
+    files: Iterable[File], corpus: Corpus, setting: str, datasets: Sequence[Mapping[str, Any]], settings: Settings
 ) -> Sources:
     """What find_sources gives, for a corpus that is not stored."""
     regularization = {name for dataset in datasets for name in _regularization_images(dataset)}
-    table = _table(files, named_sources(files, setting, datasets), regularization)
-    stated = Sources(table)
+    ordered = SortedFiles(files)
+    stated = stated_sources(ordered, each_source(ordered, setting, datasets), regularization)
     if setting == SCENES:
-        searched = list(stated.training["clip_id"])
+        searched = list(stated.items.ids_of(stated.items.is_training))
     else:
         # A first pass has few negatives. Scenes need more items than that, and a scan of their keyframes costs little.
         count = max(settings.calibration.negatives, ITEMS_PER_NEIGHBOUR_SCAN if settings.first_pass else 0)
@@ -61,10 +61,9 @@ def sources_of(
     neighbours: dict[str, str] = {}
     for names, references in stated.searches(searched, corpus.references["content"]):
         neighbours |= _neighbours(names, references)
-    table["neighbours"] = pd.Series([neighbours.get(name, "") for name in table["clip_id"]], dtype="str")
     if setting == SCENES:
-        table = _table(files, _by_scenes(Sources(table)), regularization).assign(neighbours=table["neighbours"])
-    return _with_held_out_versions(_with_training_versions(Sources(table), corpus, settings), corpus)
+        stated = stated_sources(ordered, _by_scenes(stated.with_neighbours(neighbours), searched).items(), regularization)
+    return _with_held_out_versions(_with_training_versions(stated.with_neighbours(neighbours), corpus, settings), corpus)
 
 
 def _with_training_versions(sources: Sources, corpus: Corpus, settings: Settings) -> Sources:
@@ -79,7 +78,7 @@ def _with_training_versions(sources: Sources, corpus: Corpus, settings: Settings
 
 def _with_held_out_versions(sources: Sources, corpus: Corpus) -> Sources:
     """Join the held-out items that are versions of each other. A version of a training item is a leak, and joins nothing."""
-    held_out = list(sources.table.loc[~sources.table["is_training"], "clip_id"])
+    held_out = list(sources.items.ids_of(sources.items.is_held_out))
     if not held_out:
         return sources
     among = OpenReferences(corpus.references["content"].features_of(held_out), held_out)
@@ -104,23 +103,6 @@ def _regularization_images(dataset: Mapping[str, Any]) -> list[str]:
     return [name for name, reason in set_aside.items() if reason == REGULARIZATION]
 
 
-def _table(files: Sequence[File], named: Mapping[str, Source], regularization: Collection[str]) -> pd.DataFrame:
-    """The table of sources, still without neighbours.
-
-    A file of no known source is a source by itself. That source has the name of the file, or its id if the file is held out
-    or if another training file has the same name.
-    """
-    uses = Counter({video_of(file.clip_id): file.name for file in files if not file.is_held_out}.values())
-    rows = []
-    for file in files:
-        is_unique = uses[file.name] == 1 and not file.is_held_out
-        name = file.name if is_unique else video_of(file.clip_id)
-        source = named.get(file.clip_id) or Source(name, "")
-        rows.append((file.clip_id, not file.is_held_out, source.name, source.found_by, "", file.clip_id in regularization))
-    columns = ["clip_id", "is_training", "training_source", "found_by", "neighbours", "is_regularization"]
-    return Sources(pd.DataFrame(rows, columns=columns)).table.astype(TYPES)
-
-
 def _neighbours(names: Sequence[str], references: ReferenceShards) -> dict[str, str]:
     found: dict[str, str] = {}
     for first in range(0, len(names), ITEMS_PER_NEIGHBOUR_SCAN):
@@ -136,19 +118,19 @@ def _neighbours(names: Sequence[str], references: ReferenceShards) -> dict[str, 
     return found
 
 
-def _by_scenes(by_files: Sources) -> dict[str, Source]:
+def _by_scenes(by_files: Sources, training: Sequence[str]) -> dict[str, Source]:
     """Training item -> its scene as a source, which is named after the scene's first file.
 
     Held-out items get no source. So they are compared with every scene, and test the assumption that a scene is one source.
     """
-    scenes = by_files.scenes
-    sizes = by_files.scene_sizes
+    videos = sorted(set(map(video_of, training)))
     if not by_files.can_be_scenes:
-        got = f"one scene in {sizes.max()} of {len(sizes)} files, such as {by_files.of(sizes.idxmax())!r}"
+        example = max(videos, key=by_files.scene_size)
+        got = f"one scene in {by_files.scene_size(example)} of {len(videos)} files, such as {by_files.of(example)!r}"
         hint = (
             "unseen data of that scene would count as memorized; "
             "state the sources by folders, a column or a pattern, or go back to --sources auto"
         )
         raise VidmemError("scenes that each hold at most a tenth of the training files", got, WHERE, hint)
-    first_files = scenes.index.to_series().map(by_files.of).groupby(scenes).transform("min")
-    return {name: Source(f"scene of {first_files[video_of(name)]}", "their scenes") for name in by_files.training["clip_id"]}
+    first_files = {by_files.scene_of(video): by_files.of(video) for video in sorted(videos, key=by_files.of, reverse=True)}
+    return {name: Source(f"scene of {first_files[by_files.scene_of(name)]}", "their scenes") for name in training}

@@ -15,6 +15,7 @@ from .._decide.answers import REPLAYS
 from .._decide.evidence import FLAGGED_SAMPLES, SCENE_MATCHES, Comparison, Evidence, Rate
 from .._decide.rules import Answer
 from .._decide.table import COMMON_SCENE, LEAK, counted_rows, is_contested, judged, scored_rows
+from .._sources.stated_items import marked
 from .._sources.table import Sources
 from .._verify.grades import COPY, LOOK, OTHER_MOMENT, SCENE, UNRELATED
 from .match_rows import seconds_of_match, training_file
@@ -237,16 +238,17 @@ def memorized_key(evidence: Evidence, clips: pd.DataFrame, training: pd.DataFram
 
 def sources_key(sources: Sources) -> dict[str, Any]:
     """`training_sources`: how many there are, and how they were found; {} if that is not known."""
-    training = sources.training
-    if training.empty:
+    items = sources.items
+    if not items.is_training.any():
         return {}
-    held_out = sources.table[~sources.table["is_training"] & (sources.table["found_by"] != "")]
+    numbers = sources.source_numbers()
+    of_held_out = numbers[items.is_held_out & (items.way > 0)]
     keys = {
-        "n": int(training["training_source"].nunique()),
-        "n_files": len(sources.scenes),
-        "n_versions": len(sources.scenes) - sources.n_distinct,
-        "found_by": ways_in_words(training["found_by"]),
-        "n_held_out_takes": int(held_out["training_source"].isin(training["training_source"]).sum()),
+        "n": sources.n_sources,
+        "n_files": sources.n_files,
+        "n_versions": sources.n_files - sources.n_distinct,
+        "found_by": ways_in_words(items.ways[way] for way in pd.unique(items.way[items.is_training])),
+        "n_held_out_takes": int(marked(numbers, items.is_training)[of_held_out].sum()),
         "can_be_scenes": sources.can_be_scenes,
         "n_regularization": len(sources.regularization),
     }

@@ -33,7 +33,8 @@ def test_each_row_has_its_pixels_and_its_caption_in_the_folder_and_in_the_file(t
             row, frames = read[f"{name}#{number}"]
             assert row["caption"] == caption
             assert np.array_equal(frames, [view(number)])
-        assert [*column_values(footage(path), "who", folder_source(path)).values()] == [*"xxy"]
+        files = [(name, name) for name in footage(path)]
+        assert [*dict(column_values(files, "who", folder_source(path))).values()] == [*"xxy"]
 
 
 def test_the_media_of_a_row_are_one_example_without_its_mask_and_its_sound(tmp_path):

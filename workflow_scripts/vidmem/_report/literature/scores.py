@@ -39,12 +39,11 @@ def real_scores(run: Results, corpus: str) -> dict[str, pd.Series]:
     else:
         items = run.parts(f"data/corpus-{corpus}/excerpts.parquet")
         matches = run.parts(f"negatives/{corpus}/*.parquet")
-        if len(sources.distinct) < len(sources.training):  # the audit has left versions out of both tables
+        if sources.repeated:  # the audit has left versions out of both tables
             items, rough = _search_stored(run, corpus)
             is_version = rough["query"].map(sources.of) == rough["reference"].map(sources.of)
             matches = stacked([matches, rough[is_version | ~rough["query"].isin(matches["query"])]])
-    clips = run.clips(f"corpus-{corpus}")
-    sets = {HELD_OUT: clips[clips["split"] == "heldout"], TRAINING: items[items["kind"] == LEFT_OUT]}
+    sets = {HELD_OUT: run.clip_shards(f"corpus-{corpus}").held_out, TRAINING: items[items["kind"] == LEFT_OUT]}
     return {name: _best(matches).reindex(of_set["clip_id"]) for name, of_set in sets.items() if len(of_set)}
 
 
@@ -53,7 +52,7 @@ def _search_stored(run: Results, corpus: str) -> tuple[pd.DataFrame, pd.DataFram
     name = f"corpus-{corpus}"
     settings = settings_of(Audit(dict(run.settings)), name)
     sources = stated_sources(run, corpus)
-    items = excerpts_of(run.clips(name), sources, [], settings)
+    items = excerpts_of(run.clip_shards(name), sources, [], settings)
     queries = run.features(name, "content", items["clip_id"])
     matches = stacked(
         [
