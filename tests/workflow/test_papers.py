@@ -150,6 +150,16 @@ def test_the_first_step_measures_as_the_whole_audit():
     assert first["models"]["modelscope"] | own == whole["models"]["modelscope"] | own
 
 
+@pytest.mark.slow
+def test_the_first_step_fits_a_night_at_its_stated_rates(bare, run):
+    """CPU times follow this machine, so only the GPU's computing is compared with the page."""
+    run(bare, "--cores", "1", "--configfile", "configs/paper-video-part.yaml", "--", "estimate")
+    rules = json.loads((bare / "results/paper-video-part/estimate.json").read_text())["rules"]
+    hours = sum(rule["gpu_s"] for rule in rules) / 3600
+    assert hours < 8
+    assert f"The GPU computes for {hours:.1f}" in (ROOT / "docs/how-to/papers.md").read_text()
+
+
 def test_a_run_that_lacks_hashes_stops_before_its_first_job(bare, run):
     (bare / "unpinned.yaml").write_text(yaml.safe_dump(read("configs/paper-video.yaml")))
     wanted = [f"results/paper-video/models/{name}.json" for name in ("modelscope", "lavie")]

@@ -31,7 +31,7 @@ from .._workflow.setup.folder_options import OF_MODEL, READING
 from .._workflow.snakemake_internals.patches.brief_output import BRIEF_SNAKEMAKE
 from .._workflow.snakemake_internals.patching import are_switched_off
 from ..errors import VidmemError
-from .arguments import BEFORE_TRAINING, COPIES_FOUND, WITHOUT_SNAKEMAKE, parse
+from .arguments import BEFORE_TRAINING, COMMANDS, COPIES_FOUND, WITHOUT_SNAKEMAKE, parse
 from .arguments import CONFIGURATIONS as CONFIGURATIONS
 from .cache_command import run_cache_command
 from .follow_options import check_follow, threads_of
@@ -42,7 +42,7 @@ ASKED = {"find": "clip", "gate": "against", "collection": "collection"}
 """Command that asks for a file or a folder -> key of the configuration that names it."""
 OF_AN_AUDIT = ("literature", *ASKED)
 """Commands that take the only finished audit, if they are given no configuration."""
-TARGETS = ("content", "preflight", "trial", "estimate", "fetch", "tables", "figures", "hidden", *OF_AN_AUDIT, *BEFORE_TRAINING)
+TARGETS = tuple(name for name in COMMANDS if name not in ("audit", *WITHOUT_SNAKEMAKE))
 """Commands that are targets of the workflow."""
 CORES = ("-c", "--cores", "-j", "--jobs", "--profile", "--workflow-profile", "--executor", "-e")
 """Options of Snakemake that say how much runs at once."""

@@ -22,7 +22,7 @@ def part_key(run: Results, corpus: str) -> dict[str, Any]:
     sources = run.settings.get("corpora", {}).get(corpus, {}).get("sources", ())  # programs for releases may give none
     if not any(map(is_partial, sources)):
         return {}
-    part = searched_part(sources, [run.clips(f"corpus-{corpus}")])
+    part = searched_part(sources, run.clip_shards(f"corpus-{corpus}").each("clip_id", "source", "split", "status"))
     return {"part": part} if part["sources"] else {}
 
 
