@@ -33,7 +33,8 @@ def results(run, weights, tmp_path_factory):
 
 
 @pytest.mark.parametrize(
-    "pattern", ["findings.parquet", "scores/*.parquet", "matches/*/*.motion.parquet", "negatives-motion/*/*"]
+    "pattern",
+    ["findings.parquet", "data/*/sources.parquet", "scores/*.parquet", "matches/*/*.motion.parquet", "negatives-motion/*/*"],
 )
 def test_slices_change_no_result(results, pattern):
     paths = sorted((results / "small").glob(pattern))

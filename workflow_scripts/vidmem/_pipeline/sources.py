@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
 import numpy as np
@@ -17,6 +18,7 @@ from .._datasets.folders.trainer_folders import REGULARIZATION, TrainerFolders
 from .._datasets.listing import list_source
 from .._datasets.source_names import SCENES, WHERE, File, Source, each_source
 from .._search.references import OpenReferences, ReferenceShards
+from .._search.scan_plan import scan_plan
 from .._sources.naming import SortedFiles, stated_sources
 from .._sources.relations import MIN_ALIKE_SCORE
 from .._sources.table import Sources
@@ -58,17 +60,19 @@ def sources_of(
         # A first pass has few negatives. Scenes need more items than that, and a scan of their keyframes costs little.
         count = max(settings.calibration.negatives, ITEMS_PER_NEIGHBOUR_SCAN if settings.first_pass else 0)
         searched = stated.real_items(count, settings.seed)
+    finder = replace(corpus, sources=stated).versions
     neighbours: dict[str, str] = {}
     for names, references in stated.searches(searched, corpus.references["content"]):
-        neighbours |= _neighbours(names, references)
+        can_share_scan = scan_plan().is_large and setting != SCENES and not references.left_out
+        neighbours |= _neighbours(names, finder.shortlist(names) if can_share_scan else references)
     if setting == SCENES:
         stated = stated_sources(ordered, _by_scenes(stated.with_neighbours(neighbours), searched).items(), regularization)
-    return _with_held_out_versions(_with_training_versions(stated.with_neighbours(neighbours), corpus, settings), corpus)
+        finder = replace(corpus, sources=stated).versions
+    return _with_held_out_versions(_with_training_versions(stated.with_neighbours(neighbours), finder, settings), corpus)
 
 
-def _with_training_versions(sources: Sources, corpus: Corpus, settings: Settings) -> Sources:
+def _with_training_versions(sources: Sources, finder: VersionFinder, settings: Settings) -> Sources:
     """Join the versions of the baseline's training items. Each that turns out to repeat another makes room for a new one."""
-    finder = VersionFinder(corpus.references["content"], corpus.footage, sources)
     examined: set[str] = set()
     while new := sorted({*sources.real_items(settings.calibration.negatives, settings.seed)} - examined):
         sources = sources.with_versions(finder.groups_of(new))

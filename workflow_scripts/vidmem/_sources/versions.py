@@ -14,7 +14,7 @@ from .._datasets.recording import Recordings
 from .._extract.clip_features import ClipFeatures
 from .._extract.indexing import Features, as_set, stored_video
 from .._search.content_matches import nearest_clips
-from .._search.references import ReferenceShards
+from .._search.references import OpenReferences, ReferenceShards
 from .._search.scan_plan import scan_plan
 from .._verify.candidates import MIN_TESTED_SCORE, SCAN_BLOCK_ROWS
 from ..errors import ClipError, VidmemError
@@ -70,6 +70,12 @@ class VersionFinder:
     def is_prepared(self, items: Iterable[str]) -> bool:
         """Whether the neighbours of some items are known."""
         return set(items) <= self._neighbours.keys()
+
+    def shortlist(self, items: Sequence[str]) -> ReferenceShards:
+        """Some items and those that resemble them. A further search for their neighbours then needs no scan of the corpus."""
+        self.prepare(items)
+        names = sorted({name for item in items for name in (item, *self._alike(item))})
+        return OpenReferences(self._references.features_of(names), names)
 
     def of(self, item: str) -> Versions:
         """The versions of an item, itself among them."""
