@@ -6,12 +6,14 @@ from pathlib import Path
 
 import pandas as pd
 import pytest
+from PIL import Image
 
 from sized_audits import films, paper_audit, sized
 from vidmem._base.identity import shard_of
 from vidmem._base.store import save_table
 from vidmem._config.audit import audited_keys
 from vidmem._config.sharding import without_sharding
+from vidmem._workflow.setup import folder_audit
 from vidmem._workflow.sizing.costs import CostModel
 from vidmem._workflow.sizing.sharding import keep_sharding
 
@@ -118,3 +120,14 @@ def test_a_larger_part_gets_a_multiple_of_the_shards():
     assert numbers(begun(part(0.003)))[:2] == (3, 3)
     assert numbers(part(0.01))[:2] == (12, 3)
     assert numbers(part(0.0001))[:2] == (3, 3)
+
+
+@pytest.mark.parametrize("limit", ["FEW_FILES", "FEW_BYTES"])
+def test_an_audit_of_a_large_folder_states_no_shards(monkeypatch, limit):
+    sides = {side: {"path": side} for side in ("training", "generated")}
+    for side in sides:
+        Path(side).mkdir()
+        Image.new("RGB", (64, 64)).save(f"{side}/cat.png")
+    assert folder_audit.audit_of(sides)["shards"] == 1
+    monkeypatch.setattr(folder_audit, limit, 0)
+    assert "shards" not in folder_audit.audit_of(sides)

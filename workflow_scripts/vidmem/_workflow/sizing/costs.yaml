@@ -1,4 +1,4 @@
-# What a job of each rule costs. The requests of the rules, the slices, `vidmem estimate` and the preflight all follow from this file.
+# What a job of each rule costs. The requests of the rules, the slices, `vidmem estimate` and the preflight follow from it.
 # docs/reference/scale.md says what was measured.
 
 # Times are CPU seconds of a core that takes so long for the probe of `vidmem estimate`.
@@ -48,7 +48,8 @@ rules:
      seconds: {job: 0.6, megapixels * decode: 1, keyframes * describe: 1, pairs: 0.0046},
      memory_mb: {job: 700, threads: 150, clips: 0.01, keyframes: 0.002}}
   flow_videos:
-    {wildcard: set, sets: &all [corpus, controls, generated, mitigated], split: shard, when: [whole], gpu: [flow], threads: [4, 16],
+    {wildcard: set, sets: &all [corpus, controls, generated, mitigated], split: shard, when: [whole],
+     gpu: [flow], threads: [4, 16],
      seconds: {job: 0.3, pairs * not flows_while_reading * flow: 1, megapixels * decodes_again * decode: 1},
      memory_mb: {job: 700, threads: 100, pairs: 0.0005}}
 
@@ -151,7 +152,8 @@ rules:
      memory_mb: &motion_mb {job: 1000, shard_pairs: 0.0012, query_pairs: 0.004, corpus_clips: 1.5e-4}}
   scan_motion:
     {wildcard: set, sets: *all, split: slice, when: [large],
-     seconds: {job: 1.0, query_pairs * corpus_pairs * motion_variants * compare_motion: 1, corpus_pairs * share * load_motion: 1},
+     seconds: {job: 1.0, query_pairs * corpus_pairs * motion_variants * compare_motion: 1,
+               corpus_pairs * share * load_motion: 1},
      memory_mb: {job: 1500, shard_pairs: 0.0012, all_query_pairs: 0.006}}
   merge_motion:
     {wildcard: set, sets: *all, when: [large],
