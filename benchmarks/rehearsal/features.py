@@ -17,17 +17,23 @@ from scipy.signal import lfilter
 
 from vidmem._base.clip_table import clip_row
 from vidmem._base.seeding import random_stream
+from vidmem._base.store import load_table
 from vidmem._datasets.items.item import Item
+from vidmem._datasets.kept_listing import KeptListing
 from vidmem._datasets.reading import Wanted
 from vidmem._datasets.recording import Recording
 from vidmem._extract.descriptors import normalise
 from vidmem._extract.indexing import Features
 from vidmem._metrics.background import GRID
 from vidmem._pipeline.extract import Extracted, extract
-from vidmem._pipeline.records import Settings
+from vidmem._pipeline.files import kinds_in, save_shard
+from vidmem._pipeline.listed_videos import training_videos
+from vidmem._pipeline.records import Settings, Video
+from vidmem._pipeline.settings import start_job
 from vidmem._workflow.estimate.synthetic import GROUP, SyntheticCorpus, load_spectrum
 
 from . import corpus
+from .runs import CORPUS, RESULTS
 
 THIN_FRAMES = 16
 THIN_FLOW_EVERY = 50
@@ -63,8 +69,7 @@ class SyntheticExtraction:
                 yield self._content(number, is_thin, *video.source)
             else:
                 features = Features(video.source, np.zeros(0), np.zeros(0))
-                has_flow = not is_thin or number % THIN_FLOW_EVERY == THIN_FLOW_EVERY - 1
-                yield video.row, _with_flow(features, number) if has_flow else features
+                yield video.row, _with_flow(features, number)
 
     def _content(self, number: int, is_thin: bool, item: Item, wanted: Wanted) -> tuple[dict, Features]:
         if (footage := corpus.footage_of(number)) not in self._pool:
@@ -91,6 +96,21 @@ class SyntheticExtraction:
         }
         listed = {name: getattr(item, name) for name in ("clip_id", "source", "caption", "split", "copies")}
         return clip_row(provenance, set=self._name, count=window, fps=recording.fps, information=6.0, **listed)
+
+
+def write_thin_shard(job: Any, extraction: SyntheticExtraction) -> None:
+    """Stand for a job of read_videos or flow_videos. Saving the progress of a million videos would take most of a rehearsal."""
+    settings = start_job(job)
+    paths = {group: path for group, path in job.output.items() if path}
+    if "descriptors" in paths:
+        listing = KeptListing(RESULTS / "lists" / CORPUS, job.params.corpus["sources"], job.params.shards)
+        videos = training_videos(job.params.corpus, CORPUS, listing.items(int(job.wildcards.shard)), whole=True)
+    else:
+        clips = load_table(job.input.clips)
+        numbers = clips["clip_id"].map(corpus.number_of)
+        has_flow = (numbers < corpus.PLANTED) | (numbers >= corpus.FIRST_HELD_OUT) | (numbers % THIN_FLOW_EVERY == 0)
+        videos = (Video(row, Recording.of_provenance(row["provenance"])) for row in clips[has_flow].to_dict("records"))
+    save_shard(extraction(videos, settings, kinds_in(paths)), settings, paths)
 
 
 def _descriptors(seed: str, keyframes: int) -> Iterator[np.ndarray]:

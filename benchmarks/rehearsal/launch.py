@@ -1,6 +1,6 @@
-"""Snakemake, with the script of each job measured in a process of its own. It runs in the folder of a run.
+"""Snakemake, with each script in a process of its own; see jobs.py. It runs in the folder of a run, with Snakemake's arguments.
 
-The arguments are Snakemake's. Each job leaves a record in the folder `measured`.
+A dry run saves its jobs as plan.json, with the threads and resources that they would request of a cluster.
 """
 
 from __future__ import annotations
@@ -8,7 +8,6 @@ from __future__ import annotations
 import json
 import multiprocessing
 import os
-import runpy
 import subprocess
 import sys
 import time
@@ -16,67 +15,44 @@ from pathlib import Path
 from typing import Any
 
 from . import ROOT
-from .meter import Meter
 
-PRELOADED = [
-    "snakemake.logging",
-    "snakemake.iocontainers",
-    "pandas",
-    "pyarrow.dataset",
-    "pyarrow.parquet",
-    "scipy.signal",
-    "av",
-    "cv2",
-    "rehearsal.features",
-    "rehearsal.runs",
-]
+PRELOADED = ["snakemake.logging", "snakemake.iocontainers", "pyarrow.dataset", "pyarrow.parquet", "rehearsal.jobs"]
 """Jobs are forks of a process with these modules, which saves each some seconds. Their memory counts in every job."""
 
 
-def snakemake(folder: Path, *arguments: str) -> None:
+def environment() -> dict[str, str]:
+    """One thread, no Hub, and no feature cache: WebVid would not fit into it."""
+    paths = os.pathsep.join(str(ROOT / name) for name in ("workflow_scripts", "benchmarks"))
+    return os.environ | {"PYTHONPATH": paths, "OMP_NUM_THREADS": "1", "VIDMEM_CACHE": "off", "HF_HUB_OFFLINE": "1"}
+
+
+def snakemake(folder: Path, *arguments: str, cores: int = 1) -> None:
     """Run the workflow in the folder of a run. Its output goes to snakemake.log there.
 
     Raises:
         RuntimeError: it failed.
     """
-    paths = os.pathsep.join(str(ROOT / name) for name in ("workflow_scripts", "benchmarks"))
-    environment = os.environ | {"PYTHONPATH": paths, "OMP_NUM_THREADS": "1", "VIDMEM_CACHE": "off"}
-    command = [sys.executable, "-m", "rehearsal.launch", *arguments, "--snakefile", str(ROOT / "Snakefile"), "--cores", "1"]
+    command = [sys.executable, "-m", "rehearsal.launch", *arguments, "-s", str(ROOT / "Snakefile"), "--cores", str(cores)]
+    command.append("--notemp")  # so that any job can be repeated alone
     log = folder / "snakemake.log"
-    with open(log, "w") as file:
-        ended = subprocess.run(command, cwd=folder, env=environment, stdout=file, stderr=file, check=False)
+    with open(log, "a") as file:
+        ended = subprocess.run(command, cwd=folder, env=environment(), stdout=file, stderr=file, check=False)
     if ended.returncode:
         raise RuntimeError(f"Snakemake failed. The end of {log}:\n{log.read_text()[-4000:]}")
 
 
-def _synthesize_features(job: dict) -> None:
-    from vidmem._pipeline import files
+def _in_job(preamble: str, source: str, variables: dict[str, str]) -> None:
+    from .jobs import run_job
 
-    from .features import SyntheticExtraction
-    from .runs import CORPUS, Run
-
-    os.environ["VIDMEM_CACHE"] = str(Path("../cache").resolve())  # for the many uploads of one clip
-    files.extract = SyntheticExtraction(f"corpus-{CORPUS}", job["wildcards"]["shard"], Run.load(Path()).is_thin)
-
-
-def _run_job(path: str, job: dict, environment: dict[str, str]) -> None:
-    os.environ.update(environment)
-    if job["rule"] == "read_videos" or (job["rule"] == "flow_videos" and job["wildcards"]["set"].startswith("corpus-")):
-        _synthesize_features(job)
-    meter = Meter()
-    try:
-        runpy.run_path(path, run_name="__main__")
-    finally:
-        measured = meter.finish()
-    record = Path("measured", ".".join([job["rule"], *job["wildcards"].values(), "json"]))
-    record.parent.mkdir(exist_ok=True)
-    record.write_text(json.dumps(job | measured))
+    os.environ.update(variables)
+    names: dict[str, Any] = {"__file__": ""}
+    exec(preamble, names)
+    run_job(names["snakemake"], source)
 
 
 def _execute_script(script: Any, fname: str, edit: bool = False) -> None:
-    wildcards = {name: value for name, value in script.wildcards.items() if name != "run"}
-    job = {"rule": script.rulename, "wildcards": wildcards, "logs": list(map(str, script.log))}
-    process = multiprocessing.get_context("forkserver").Process(target=_run_job, args=(fname, job, dict(os.environ)))
+    arguments = (script.get_preamble(), script.source, dict(os.environ))
+    process = multiprocessing.get_context("forkserver").Process(target=_in_job, args=arguments)
     began = time.monotonic()
     process.start()
     process.join()
@@ -87,13 +63,44 @@ def _execute_script(script: Any, fname: str, edit: bool = False) -> None:
         raise subprocess.CalledProcessError(process.exitcode, fname)
 
 
-if __name__ == "__main__":
-    from snakemake.cli import main
+def _measure_jobs() -> None:
     from snakemake.script import PythonScript
 
     from vidmem._workflow import script_forks
+    from vidmem._workflow.progress import estimate_request
 
     multiprocessing.set_forkserver_preload(PRELOADED)
-    script_forks.forks_pay = lambda *_: False  # its workers run several jobs in one process
     PythonScript.execute_script = _execute_script
+    script_forks.forks_pay = lambda *_: False  # its workers run several jobs in one process
+    estimate_request.ask_for_seconds = lambda *_: {}  # nobody reads the time left
+
+
+def _save_plan() -> None:
+    from snakemake.workflow import Workflow
+
+    from vidmem._workflow.snakemake_internals.invocation import Invocation
+
+    execute = Workflow.execute
+
+    def execute_and_save(workflow: Any, *arguments: Any, **options: Any) -> None:
+        execute(workflow, *arguments, **options)
+        jobs = [_planned(job) for job in workflow.dag.jobs if job.is_script]
+        Path("plan.json").write_text(json.dumps({"config": workflow.config, "jobs": jobs}))
+
+    Invocation.is_for_cluster = True
+    Workflow.execute = execute_and_save
+
+
+def _planned(job: Any) -> dict:
+    resources = {name: job.resources.get(name) for name in ("mem_mb", "runtime", "gpu")}
+    return {"rule": job.name, "wildcards": dict(job.wildcards.items()), "threads": job.threads, **resources}
+
+
+if __name__ == "__main__":
+    from snakemake.cli import main
+
+    if "--dry-run" in sys.argv:
+        _save_plan()
+    else:
+        _measure_jobs()
     main()

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import os
 import re
-import resource
 import signal
+import sys
 import threading
 import time
 from pathlib import Path
@@ -26,7 +26,12 @@ def memory_mb() -> dict[str, float]:
 
 
 class Meter:
-    """Samples the stack and the memory of this process, from its creation until `finish`."""
+    """Samples the stack and the memory of this process, within a `with` block.
+
+    Attributes:
+        opened: the files that Python has opened.
+        results: the measurements. `functions` has the cumulative seconds of those that took most of `other_s`.
+    """
 
     def __init__(self) -> None:
         self._seconds = dict.fromkeys(["import_s", "pixels_s", "other_s"], 0.0)
@@ -34,9 +39,19 @@ class Meter:
         self._peaks = {"RssAnon": 0.0, "RssFile": 0.0}
         self._sampled_s = time.process_time()
         self._finished = threading.Event()
+        self.opened: set[str] = set()
+        self.results: dict = {}
+
+    def __enter__(self) -> Meter:
+        sys.addaudithook(self._note_file)
         threading.Thread(target=self._watch_memory, daemon=True).start()
         signal.signal(signal.SIGPROF, self._sample_stack)
         signal.setitimer(signal.ITIMER_PROF, INTERVAL_S, INTERVAL_S)
+        return self
+
+    def _note_file(self, event: str, arguments: tuple) -> None:
+        if event == "open" and not self._finished.is_set():
+            self.opened.add(str(arguments[0]))
 
     def _sample_memory(self) -> None:
         now = memory_mb()
@@ -60,18 +75,16 @@ class Meter:
             for name in {f"{os.path.basename(code.co_filename)}:{code.co_name}" for code in library}:
                 self._functions[name] = self._functions.get(name, 0.0) + spent
 
-    def finish(self) -> dict:
-        """The measurements. `functions` has the cumulative seconds of those that took most of `other_s`."""
+    def __exit__(self, *_error: object) -> None:
         signal.setitimer(signal.ITIMER_PROF, 0)
         self._finished.set()
         self._sample_memory()
         slowest = sorted(self._functions, key=self._functions.__getitem__, reverse=True)[:20]
         # The kernel's own peak includes mapped files, but it misses no moment between two samples.
         anonymous = max(self._peaks["RssAnon"], memory_mb()["VmHWM"] - self._peaks["RssFile"])
-        children = resource.getrusage(resource.RUSAGE_CHILDREN)
-        return self._seconds | {
-            "cpu_s": time.process_time() + children.ru_utime + children.ru_stime,
-            "memory_mb": anonymous + children.ru_maxrss * 1024 / 1e6 * (children.ru_utime > 1),
+        self.results = self._seconds | {
+            "cpu_s": time.process_time(),
+            "memory_mb": anonymous,
             "mapped_mb": self._peaks["RssFile"],
             "functions": {name: round(self._functions[name], 2) for name in slowest},
         }

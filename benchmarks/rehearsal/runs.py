@@ -6,6 +6,7 @@ import json
 import shutil
 from dataclasses import asdict, dataclass
 from pathlib import Path
+from typing import NamedTuple
 
 import yaml
 
@@ -17,7 +18,7 @@ PAPER = ROOT / "configs/paper-video.yaml"
 CORPUS = "webvid-laion"
 CURATED_MODEL = "modelscope"
 LISTED_MODEL = "modelscope-laion"
-"""The reference model stands for these two, which have the paper's two kinds of prompts."""
+"""The reference model stands for these two, which have the paper's two kinds of prompts. The second only lists them."""
 HELD_OUT_VIDEOS = 5000
 RESULTS = Path("results/rehearsal")
 
@@ -40,6 +41,16 @@ class Run:
     is_thin: bool = False
     side: int = 0
 
+    @property
+    def shard_clips(self) -> float:
+        """Videos in a shard."""
+        return self.clips / self.shards
+
+    @property
+    def block_clips(self) -> int:
+        """Videos in each of the two blocks that are curated. In a thin run these are a part of the corpus."""
+        return self.clips // (50 if self.is_thin else 2)
+
     def scaled(self, count: float) -> int:
         """Its number of queries, where the paper has `count`."""
         return max(1, round(count * self.query_share))
@@ -50,14 +61,50 @@ class Run:
         return cls(**json.loads((folder / "run.json").read_text()))
 
 
+class Design(NamedTuple):
+    """The runs of a rehearsal.
+
+    Attributes:
+        queries, features: `base` with more queries, and with more videos.
+        rows, more_rows: thin runs with long tables.
+        check: a further size, which tests the estimate and the projection.
+    """
+
+    base: Run
+    queries: Run
+    features: Run
+    rows: Run
+    more_rows: Run
+    check: Run
+
+    @property
+    def full(self) -> tuple[Run, Run, Run]:
+        """The runs with all features that the projection is fitted to."""
+        return self.base, self.queries, self.features
+
+    @property
+    def thin(self) -> tuple[Run, Run]:
+        """The thin runs."""
+        return self.rows, self.more_rows
+
+
+DESIGN = Design(
+    Run("base", 1000, 0.002, shards=2),
+    Run("queries", 1000, 0.012, shards=2),
+    Run("features", 10_000, 0.002, shards=2),
+    Run("rows", 100_000, 0.002, shards=10, is_thin=True),
+    Run("more_rows", 1_000_000, 0.002, shards=100, is_thin=True),
+    Run("check", 3000, 0.004, shards=4),
+)
+
+
 def configuration(run: Run, videos: Path) -> dict:
     """The paper's configuration, with WebVid as the only data, the reference model, and networks that run on a CPU."""
     config = yaml.safe_load(PAPER.read_text())
     del config["obtain"], config["estimate"]
-    config |= {"run": RESULTS.name, "device": "cpu", "shards": run.shards, "sample_shards": 1}
+    config |= {"run": RESULTS.name, "device": "cpu", "shards": run.shards, "sample_shards": 1, "slices": 2}
+    config["curation"]["blocks"] = 2
     config["search"]["gpu"] = False
-    if config["search"]["method"] == "index":
-        config["search"] = {"method": "exact"}
     config["descriptors"] = {"preset": "sscd-160"}
     config["flow"]["estimator"] = "dis"
 
@@ -71,9 +118,11 @@ def configuration(run: Run, videos: Path) -> dict:
 
     config["models"] = _models(run, config["models"][CURATED_MODEL])
     config["curation"]["lists"][0]["path"] = "prompts.csv"
-    config["detection"]["negatives"] = {"file": "negatives.csv", "count": 20}
+    config["detection"]["negatives"] = {"file": "negatives.csv", "count": 4}
     sections = load_schema(ROOT / "rules/schemas/config.schema.yaml")["properties"]
-    for section, keys in {"calibration": ["negatives"], "controls": ["clips", "twins", "camera", "scenes"]}.items():
+    controls = config["controls"]
+    controls["clips"] += controls["camera"] // 2  # camera moves need images, so edits stand for them; a clip gives two or three
+    for section, keys in {"calibration": ["negatives"], "controls": ["clips", "twins"]}.items():
         stated = config.setdefault(section, {})
         for key in keys:
             schema = sections[section]["properties"][key]
@@ -112,6 +161,8 @@ def prepare(run: Run, home: Path) -> Path:
     prompts = config["models"][CURATED_MODEL]["prompts"]["limit"]
     corpus.write_prompts(folder / "prompts.csv", [*range(corpus.MEMORIZED_CLIPS), *unseen[::-5][:prompts]][:prompts])
     corpus.write_prompts(folder / "negatives.csv", unseen[HELD_OUT_VIDEOS::5][: config["detection"]["negatives"]["count"]])
+    (folder / "listed.yaml").write_text(yaml.safe_dump(config, sort_keys=False))
+    del config["models"][LISTED_MODEL]
     (folder / "config.yaml").write_text(yaml.safe_dump(config, sort_keys=False))
     weights = folder / "results/weights"
     if (ROOT / "results/weights").is_dir():
