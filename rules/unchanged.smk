@@ -118,6 +118,8 @@ def _same_captions(known, read_again):
 @functools.cache
 def _compare_contents():
     """The edges of the plan that bring nothing new, and the finished jobs whose inputs have another content now."""
+    if os.environ.get(MINIATURE):  # its shards are not the stored ones; their digests would replace the kept listing
+        return set(), []
     known = _known_contents()
     weights = list(_weight_edges(known))
     read_again = jobs_to_reread() if invocation.compares_parameters else []

@@ -13,6 +13,8 @@ def digests_of(corpus):
 
     try:
         listing = KeptListing(f"{audit.root}/lists/{corpus}", config["corpora"][corpus]["sources"], audit.shard_count(corpus))
+        if (items := audit.size_of(corpus).items) > LISTED_FILES and not listing.folder.is_dir():
+            print(f"Listing the corpus {corpus} once: about {items:,} items, at 1 to 4 minutes a million.", file=sys.stderr)
         return listing.digests(), None
     except VidmemError as error:  # check_needs stops a run that would read them
         return [str(error)] * audit.shard_count(corpus), error
@@ -29,7 +31,7 @@ def digest_shard(wildcards):
         with _listing:  # jobs start in threads
             return digests_of(wildcards.corpus)[0][int(wildcards.shard)]
 
-    return LaterText(find) if invocation.is_main_process else PLANNED
+    return LaterText(find) if invocation.is_main_process and not os.environ.get(MINIATURE) else PLANNED
 
 
 def shard_count(wildcards):

@@ -53,3 +53,12 @@ def test_the_jobs_of_a_sliced_audit_are_counted_from_a_small_plan(project, run):
     for column, options in (("jobs", ["--forceall"]), ("to_do", [])):
         jobs = parse_job_stats(run(folder, "--dry-run", *options, "--cores", "1", *keys).text)
         assert {rule["rule"]: rule[column] for rule in record["rules"] if rule[column]} == jobs
+
+
+@pytest.mark.slow
+def test_the_estimate_of_a_begun_run_plans_its_conversions(project, run):
+    folder = project()
+    (folder / "results/paper-video/data/corpus-ucf101").mkdir(parents=True)
+    run(folder, "--cores", "1", "estimate", "--configfile", "configs/paper-video.yaml", "--config", "shards=3")
+    record = json.loads((folder / "results/paper-video/estimate.json").read_text())
+    assert {rule["rule"] for rule in record["rules"] if rule["jobs"] != rule["to_do"]} <= {"fetch_weights"}

@@ -31,9 +31,8 @@ def plan_jobs(python: str, snakefile: str, config: Config) -> tuple[dict[str, in
     """
     model = CostModel(Audit(config))
     has_begun = any(Path(model.audit.root).glob("data/*"))
-    # Under its own name, a plan with other shards would list the corpora again, and replace the kept lists.
-    miniature = _fewest_shards(config) | ({"run": uuid.uuid4().hex} if has_begun else {})
-    printed = _dry_run(python, snakefile, config, ["--forceall", "--quiet", "host"], json.dumps(miniature))
+    options = ["--forceall", "--rerun-triggers", "mtime", "--quiet", "host"]
+    printed = _dry_run(python, snakefile, config, options, json.dumps(_fewest_shards(config)))
     planned = _JOB.findall(printed + "\n")
     if not planned:
         raise VidmemError("the jobs of a dry run", printed[-800:] or "nothing", "snakemake --dry-run")

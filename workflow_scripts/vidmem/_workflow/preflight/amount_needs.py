@@ -31,7 +31,7 @@ from .needs import Need, correction, in_words
 
 GENERATED = re.compile(r"-s\d+$")
 """End of the ids of generated clips: the number of the sample."""
-COUNTED_AT_ONCE = 1000  # listed clips between two looks at whether all wants are met
+COUNTED_AT_ONCE = 100  # listed clips between two looks at whether all wants are met
 ONE_SPLIT = ("webvid", "openvid", "laion")
 """Layouts whose rows all have the split of their source, so that the first rows stand for a long list."""
 PLENTY = 10**9

@@ -114,13 +114,19 @@ def _source(config: Config, corpus: str, source: Config, command: str) -> Need:
     except VidmemError as error:
         fetch = fetch_command(command, f"results/{config['run']}/corpora/{corpus}.{source['name']}.json")
         return Need("Training data", name, "fetch", f"the hub: {error.where}", fetch)
+    most = _items_in(found, LISTED_FILES)
     try:
-        listed = list(islice(listed_items(found), LISTED_FILES))
+        listed = list(islice(listed_items(found), most))
         state, words = _footage(found, listed)
     except VidmemError as error:
         return Need("Training data", name, "missing", in_words(error), correction(error, found["path"], remedy))
-    many = f"{len(listed):,} listed" if len(listed) < LISTED_FILES else f"more than {LISTED_FILES:,} listed"
+    many = f"{len(listed):,} listed" if len(listed) < most else f"more than {most:,} listed"
     return Need("Training data", name, state, f"{many}; {words}", remedy if state == "missing" else "")
+
+
+def _items_in(source: Config, rows: int) -> int:
+    """About how many items a source takes from so many rows of its list."""
+    return math.ceil(rows * source.get("fraction", 1))
 
 
 def _footage(source: Config, listed: Sequence[Item]) -> tuple[str, str]:
@@ -131,7 +137,7 @@ def _footage(source: Config, listed: Sequence[Item]) -> tuple[str, str]:
     """
     if LAYOUTS[source["kind"]].recorded:
         return "here", "recorded, no files"
-    whole, files = len(listed) < LISTED_FILES, [item for item in listed if not item.problem]
+    whole, files = len(listed) < _items_in(source, LISTED_FILES), [item for item in listed if not item.problem]
     if not files:
         why = next((item.problem for item in listed), "nothing")
         return "missing" if whole and not _recovers(source, listed) else "unknown", f"none to be read: {why}"
@@ -171,7 +177,7 @@ def _elsewhere(source: Config, files: Sequence[Item], whole: bool) -> tuple[str,
     root = root_of(source)
     present = {path: path for path in islice(_footage_below(root), FOUND_FILES)}
     stems = {stem: path for path in present for stem, own in [os.path.splitext(path)] if own.lower() in VIDEO_SUFFIXES}
-    lines = islice(listed_items(source), LOOKED_THROUGH) if present else ()
+    lines = islice(listed_items(source), _items_in(source, LOOKED_THROUGH)) if present else ()
     places = (
         stems.get(os.path.splitext(path)[0]) if item.endings else present.get(path)
         for item in lines

@@ -49,12 +49,10 @@ def disk_need(config: Config, results: Path) -> Need:
     stored = sum(file.stat().st_size for file in (results / config["run"]).glob("data/*/*.npy"))
     told = f"about {size_of(Span.of(needed.high))} needed for results, "
     told += f"{size_of(Span.of(free))} free; models and corpora come on top"
-    if sized.unknown:
-        return Need("Disk", str(results), "unknown", told)
     if needed.low > free + stored:
         remedy = "free disk space, or link results/ to a larger disk: ln -s /large/disk results"
         return Need("Disk", str(results), "missing", told, remedy)
-    return Need("Disk", str(results), "here" if needed.high <= free + stored else "unknown", told)
+    return Need("Disk", str(results), "here" if needed.high <= free + stored and not sized.unknown else "unknown", told)
 
 
 def package_needs(config: Config, scripts: Path, cache: Path) -> list[Need]:
