@@ -23,7 +23,6 @@ from rehearsal import login, planted, report
 from rehearsal.launch import snakemake
 from rehearsal.projection import fit_models, load_measurements, scan_rates
 from rehearsal.runs import DESIGN, LISTED_MODEL, RESULTS, Design, Run, prepare
-
 from vidmem._base.store import save_csv, save_json
 
 

@@ -21,9 +21,9 @@ PRELOADED = ["snakemake.logging", "snakemake.iocontainers", "pyarrow.dataset", "
 
 
 def environment() -> dict[str, str]:
-    """One thread, no Hub, and no feature cache: WebVid would not fit into it."""
+    """One thread, and no feature cache: WebVid would not fit into it."""
     paths = os.pathsep.join(str(ROOT / name) for name in ("workflow_scripts", "benchmarks"))
-    return os.environ | {"PYTHONPATH": paths, "OMP_NUM_THREADS": "1", "VIDMEM_CACHE": "off", "HF_HUB_OFFLINE": "1"}
+    return os.environ | {"PYTHONPATH": paths, "OMP_NUM_THREADS": "1", "VIDMEM_CACHE": "off"}
 
 
 def snakemake(folder: Path, *arguments: str, cores: int = 1) -> None:

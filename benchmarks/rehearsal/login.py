@@ -56,9 +56,10 @@ def measure_command(folder: Path, name: str, config: Path) -> dict[str, float]:
     log = folder / f"{name}.log"
     before = os.times()
     peak = 0
+    offline = environment() | {"HF_HUB_OFFLINE": "1"}
     with open(log, "w") as file:
         command = [sys.executable, "-m", "vidmem", name, str(config)]
-        process = subprocess.Popen(command, cwd=folder, env=environment(), stdout=file, stderr=file)
+        process = subprocess.Popen(command, cwd=folder, env=offline, stdout=file, stderr=file)
         while process.poll() is None:
             with suppress(psutil.NoSuchProcess):
                 parent = psutil.Process(process.pid)

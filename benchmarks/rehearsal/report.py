@@ -108,7 +108,7 @@ def compare_predictions(measured: pd.DataFrame, models: Models, run: Run, estima
     costs = [models[job.rule, job.role].cost(target._replace(pieces=1 + (job.split == "corpus"))) for job in jobs.itertuples()]
     jobs = jobs.assign(measured_s=jobs["cpu_s"], projected_s=[cost.scan_s + cost.serial_s for cost in costs])
     table = jobs.groupby("rule")[["measured_s", "projected_s"]].sum()
-    estimated = {cost["rule"]: cost["seconds"]["high"] for cost in json.loads(estimate.read_text())["rules"]}
+    estimated = {cost["rule"]: cost["cpu_s"] for cost in json.loads(estimate.read_text())["rules"]}
     return table.assign(estimated_s=table.index.map(estimated)).reset_index()
 
 

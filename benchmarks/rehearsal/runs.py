@@ -141,6 +141,16 @@ def _models(run: Run, paper: dict) -> dict[str, dict]:
     }
 
 
+def _share_weights(link: Path, shared: Path) -> None:
+    """All runs use one folder of weights: a copy of the clone's, or else what the first run fetches."""
+    if not shared.exists() and (ROOT / "results/weights").is_dir():
+        shutil.copytree(ROOT / "results/weights", shared)
+    shared.mkdir(exist_ok=True)
+    link.parent.mkdir(exist_ok=True)
+    link.unlink(missing_ok=True)
+    link.symlink_to(shared)
+
+
 def prepare(run: Run, home: Path) -> Path:
     """Write the data and the configuration of a run below `home`, unless they are there. Return the run's folder.
 
@@ -164,8 +174,6 @@ def prepare(run: Run, home: Path) -> Path:
     (folder / "listed.yaml").write_text(yaml.safe_dump(config, sort_keys=False))
     del config["models"][LISTED_MODEL]
     (folder / "config.yaml").write_text(yaml.safe_dump(config, sort_keys=False))
-    weights = folder / "results/weights"
-    if (ROOT / "results/weights").is_dir():
-        shutil.copytree(ROOT / "results/weights", weights, dirs_exist_ok=True)
+    _share_weights(folder / "results/weights", home / "weights")
     (folder / "run.json").write_text(json.dumps(asdict(run)))
     return folder
