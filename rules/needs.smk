@@ -309,10 +309,17 @@ def missing_gpu(due):
 
 def missing_sources(job):
     """An error for each source of a corpus that a job reads and that does not exist."""
+    if job.rule_name == "part":
+        return {path: error for corpus in audit.read for path, error in _missing_sources_of(corpus, {}).items()}
     model = config["models"][job.wildcards.model] if job.rule_name in ("generate_clips", "probe_guidance") else {}
     if job.rule_name not in READING and not model.get("first_frame"):
         return {}
-    errors, corpus = {}, model.get("corpus") or job.wildcards.corpus
+    return _missing_sources_of(model.get("corpus") or job.wildcards.corpus, model)
+
+
+def _missing_sources_of(corpus, model):
+    """The same for one corpus. `model` is the one that takes its first frames from there, or {}."""
+    errors = {}
     size = config["corpora"][corpus]["size"]
     for source in config["corpora"][corpus]["sources"]:
         if model and corpus not in audit.streamed and not loss_of_resizing(size, source["fit"], model["size"]):

@@ -14,6 +14,7 @@ from vidmem._report.exhibits.sample_names import found_with_names, sample_names
 from vidmem._report.pages.found_clips import LIMITS, answer_lines, found_page
 from vidmem._report.pages.found_file import find_in_corpus
 from vidmem._report.pages.table_summaries import calibrated
+from vidmem._report.searched_part import part_warnings
 
 
 def find(path: Path, run: Run, weights, threads: int) -> None:
@@ -28,7 +29,7 @@ def find(path: Path, run: Run, weights, threads: int) -> None:
         shown += found_with_names(pd.DataFrame(played), names).to_dict("records") if played else []
         found.append(rows)
     measured = (run.table(name, keep_default_na=True) for name in ("calibration", "table2_memorization"))
-    notes = [*calibrated(*measured, {kind: run.settings[kind]["metric"] for kind in KINDS}), *LIMITS]
+    notes = [*part_warnings(run), *calibrated(*measured, {kind: run.settings[kind]["metric"] for kind in KINDS}), *LIMITS]
     table, page = pd.concat(found, ignore_index=True), run.root / "find" / f"{hash_file(path)[:12]}.html"
     save_text(page, found_page(path.name, run.root.name, [*page_lines, *notes], found_with_names(table, names), shown))
     save_csv(run.root / "find.csv", table)

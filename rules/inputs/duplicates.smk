@@ -19,6 +19,8 @@ def digest_of_all_files(wildcards):
 
 def check_duplicates():
     """Stop a run before its first job if its targets do not fit the configuration, or if the split has no folder."""
+    from vidmem._datasets.parts import is_partial
+
     due = plan.due_rules()
     try:
         if "search_duplicates" in due and not audit.audited:
@@ -27,6 +29,9 @@ def check_duplicates():
             raise VidmemError(
                 "coverage: whole", "windows", "config key coverage", "vidmem duplicates FOLDER needs no configuration"
             )
+        if due & {"write_duplicates", "split"} and any(map(is_partial, config["corpora"][DEDUPLICATED]["sources"])):
+            hint = "remove it: the lists of files to keep would lack all that lies outside the part"
+            raise VidmemError("a whole corpus to clean or split", "a part of one", "config key fraction", hint)
         if not audit.models and due & {"write_verdict", "write_content", "write_thresholds", "show_literature"}:
             targets = "inversion" if config["inversions"] else "duplicates or split"
             raise VidmemError("a model to audit", "none", "config key models", f"without one, ask for {targets}")

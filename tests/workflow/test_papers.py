@@ -160,6 +160,13 @@ def test_the_first_step_fits_a_night_at_its_stated_rates(bare, run):
     assert f"The GPU computes for {hours:.1f}" in (ROOT / "docs/how-to/papers.md").read_text()
 
 
+def test_the_files_of_a_part_need_its_lists_and_no_gpu(bare, run):
+    result = run(bare, "--cores", "1", "--configfile", "configs/paper-video-part.yaml", "--", "part", check=False)
+    assert result.returncode != 0
+    assert "Expected a list or a folder" in result.text
+    assert "Expected a GPU" not in result.text
+
+
 def test_a_run_that_lacks_hashes_stops_before_its_first_job(bare, run):
     (bare / "unpinned.yaml").write_text(yaml.safe_dump(read("configs/paper-video.yaml")))
     wanted = [f"results/paper-video/models/{name}.json" for name in ("modelscope", "lavie")]

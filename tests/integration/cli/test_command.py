@@ -129,6 +129,11 @@ def test_a_question_is_asked_to_the_only_audit(tmp_path, monkeypatch):
         snakemake_call(["find", "a.mp4"])
 
 
+@pytest.mark.parametrize("command", ["part", "preflight", "estimate", "fetch"])
+def test_a_question_before_the_audit_does_not_start_it(command):
+    assert snakemake_call([command])[-2:] == ["--", command]
+
+
 def ended(monkeypatch, *words):
     monkeypatch.setattr(sys, "argv", ["vidmem", *words])
     return main()

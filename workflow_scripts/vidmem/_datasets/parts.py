@@ -8,7 +8,7 @@ from __future__ import annotations
 import hashlib
 import json
 from collections import Counter, deque
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
@@ -19,7 +19,7 @@ from .items.item import UNREAD, Item
 from .layouts import LAYOUTS
 from .listing_files import Line, digest_lists, drafting, folder_of_run, publish, read_lines
 
-_NAMED_BY = {"webvid": ("videoid", listed_key), "openvid": ("video", str)}
+_NAMED_BY: dict[str, tuple[str, Callable[[str], str]]] = {"webvid": ("videoid", listed_key), "openvid": ("video", str)}
 """Layouts with one item a row, all of the source's split -> the column of its name, and what turns the cell into the name.
 
 Their other rows never become items, which saves most of the time."""

@@ -15,6 +15,7 @@ from .._datasets.hub_datasets import located
 from .._datasets.parts import count_left_out, is_partial
 from .._decide.results import Results
 from ..errors import VidmemError
+from .phrases import part_warning
 
 
 def part_key(run: Results, corpus: str) -> dict[str, Any]:
@@ -24,6 +25,11 @@ def part_key(run: Results, corpus: str) -> dict[str, Any]:
         return {}
     part = searched_part(sources, run.clip_shards(f"corpus-{corpus}").each("clip_id", "source", "split", "status"))
     return {"part": part} if part["sources"] else {}
+
+
+def part_warnings(run: Results) -> list[str]:
+    """The searched share of each corpus of which training items were left out, for outputs that do not read the verdict."""
+    return [f"Corpus {name}: {part_warning(part)}" for name in run.corpora if (part := part_key(run, name).get("part"))]
 
 
 def searched_part(sources: Sequence[dict], tables: Iterable[pd.DataFrame]) -> dict[str, Any]:

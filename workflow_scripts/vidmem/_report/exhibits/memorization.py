@@ -20,9 +20,9 @@ from ..._pipeline.duplicate_groups import groups_of
 from ..._search.scores import VerdictRule
 from ..clip_rows import training_clips
 from ..match_rows import matches_table
-from ..phrases import BASELINE, part_warning
+from ..phrases import BASELINE
 from ..rate_tables import copies_rows, shares
-from ..searched_part import part_key
+from ..searched_part import part_warnings
 from ..training_to_fix import LOOK_AT_IT, clips_to_fix
 from ..version_rows import versions_table
 from .catalogue import checkpoints_of
@@ -40,9 +40,7 @@ def make(run: Run) -> None:
     if run.files(FINDINGS):  # programs for releases declare none
         whole = _with_memorized(run, whole)
     printed = memorization_exhibit(whole, {kind: run.settings[kind] for kind in run.kinds}, run.interval.level)
-    for corpus in run.corpora:
-        if part := part_key(run, corpus).get("part"):
-            printed = replace(printed, note=f"Corpus {corpus}: {part_warning(part)} {printed.note}")
+    printed = replace(printed, note=" ".join([*part_warnings(run), printed.note]))
     run.save_table("table2_memorization", whole, printed)
     made = {model: (run.clips(f"generated-{model}"), run.scores(f"generated-{model}")) for model in run.models}
     rows = [row for model, own in made.items() for row in copies_rows(model, *own, content, run.interval)]
