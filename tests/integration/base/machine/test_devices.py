@@ -8,7 +8,7 @@ import time
 
 import pytest
 
-from vidmem._base.machine import gpu_driver
+from vidmem._base.machine import devices, gpu_driver
 from vidmem._base.machine.cuda import CHECKED
 from vidmem._base.machine.devices import claim_device, try_lock
 from vidmem._base.machine.gpu_driver import gpu_memory, visible_gpus
@@ -106,6 +106,14 @@ def test_jobs_take_turns_on_the_only_gpu_of_an_allocation(pretend, monkeypatch, 
     assert claim_device("cuda", 1, wait_s=0).gpu == gpu
     assert try_lock(gpu) is None
     assert claim_device("cuda", 1, wait_s=0).gpu == gpu  # a job does not wait for itself
+
+
+def test_a_gpu_stays_claimed_while_python_frees_its_objects(pretend, monkeypatch):
+    """With torch that takes seconds, and the GPU's memory is free only after it."""
+    monkeypatch.setenv("CUDA_VISIBLE_DEVICES", "0")
+    gpu = claim_device("cuda", 1).gpu
+    devices._HELD.clear()
+    assert try_lock(gpu) is None
 
 
 def test_a_job_of_two_gpus_takes_both_or_none(pretend, monkeypatch):

@@ -21,7 +21,7 @@ from ...errors import VidmemError
 from .file_locks import lock_file
 from .gpu_driver import visible_gpus
 
-_HELD: dict[Path, BinaryIO] = {}  # open lock files; kept open for the life of the process
+_HELD: set[Path] = set()  # the lock files of this process
 
 
 @dataclass(frozen=True)
@@ -137,7 +137,8 @@ def _lock_free_gpus(present: list[str], count: int, wait_s: float) -> list[str]:
             if len(locked) < count and (handle := try_lock(gpu)) is not None:
                 locked[gpu] = handle
         if len(locked) == count:
-            _HELD.update({_lock_path(gpu): handle for gpu, handle in locked.items()})
+            for gpu, handle in locked.items():
+                _hold_until_exit(gpu, handle)
             return list(locked)
         for handle in locked.values():
             handle.close()
@@ -145,3 +146,10 @@ def _lock_free_gpus(present: list[str], count: int, wait_s: float) -> list[str]:
             expected = "a free GPU" if count == 1 else f"{count} free GPUs"
             raise VidmemError(expected, f"{len(locked)} of {present} free after {wait_s:g} s", str(_lock_folder()))
         time.sleep(0.2)
+
+
+def _hold_until_exit(gpu: str, handle: BinaryIO) -> None:
+    """Keep a lock by a bare descriptor. Python would close a file object while it shuts down, with the GPU still filled."""
+    with handle:
+        os.dup(handle.fileno())
+    _HELD.add(_lock_path(gpu))
