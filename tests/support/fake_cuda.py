@@ -1,6 +1,7 @@
 """A pretended GPU that enforces CUDA's rules on mixing devices. Numbers stay on the CPU, in marked storages."""
 
 import torch
+from torch.jit._serialization import load
 from torch.overrides import TorchFunctionMode
 from torch.utils._pytree import tree_leaves
 
@@ -91,3 +92,16 @@ class PlacedGenerator(torch.Generator):
     @property
     def device(self):
         return self.place
+
+
+class PlacedScript(torch.nn.Module):
+    """Replaces the loading of a TorchScript file. Its operations bypass FakeCuda, so only its input and output are placed."""
+
+    def __init__(self, path, map_location="cpu"):
+        super().__init__()
+        self.network = load(path, map_location="cpu")
+        self.register_buffer("place", torch.zeros(1, device=map_location))
+
+    def forward(self, values):
+        checked_place("forward", (values, self.place), {})
+        return self.network(values.cpu()).to(self.place.device)
