@@ -1,17 +1,131 @@
 """Curation: which captions of a corpus are most prone to trigger memorization?
 
-Takes: descriptors and content index of a corpus; one-step scores of its models; published lists of prompts.
+Takes: descriptors of a corpus, and the content index of a small one; one-step scores of its models; published lists of prompts.
 Makes: static signals of the captions; the curated prompts as a data set with a card.
 """
 
-CLUSTERED = {"frames": "content", "regions": "regions"}[config["curation"]["by"]]
+
+include: "inputs/curate.smk"
+
+
+rule sample_clips:
+    input:
+        references=CLUSTERED_SHARDS,
+    output:
+        means="results/{run}/curation/{corpus}/sample.npy",
+        about="results/{run}/curation/{corpus}/sample.json",
+    log:
+        "results/{run}/logs/sample_clips/{corpus}.log",
+    benchmark:
+        "results/{run}/benchmarks/sample_clips/{corpus}.tsv"
+    conda:
+        SEARCH_ENVIRONMENT
+    resources:
+        **resources_of("sample_clips"),
+    params:
+        min_information=config["curation"]["min_information"],
+        recipe=RECIPES["link_clips"],
+    script:
+        "../workflow_scripts/sample_clips.py"
+
+
+rule pool_clips:
+    input:
+        references=CLUSTERED_SHARDS,
+        means="results/{run}/curation/{corpus}/sample.npy",
+        about="results/{run}/curation/{corpus}/sample.json",
+    output:
+        vectors="results/{run}/curation/{corpus}/pooled/{block}.npy",
+        segments="results/{run}/curation/{corpus}/pooled/{block}.parquet",
+    log:
+        "results/{run}/logs/pool_clips/{corpus}.{block}.log",
+    benchmark:
+        "results/{run}/benchmarks/pool_clips/{corpus}.{block}.tsv"
+    wildcard_constraints:
+        block=r"\d+",
+    conda:
+        SEARCH_ENVIRONMENT
+    resources:
+        **resources_of("pool_clips"),
+    params:
+        blocks=curation_blocks,
+        curation=curation_keys("similarity", "min_information"),
+        recipe=RECIPES["link_clips"],
+    script:
+        "../workflow_scripts/pool_clips.py"
+
+
+rule link_clips:
+    input:
+        unpack(pooled_blocks),
+        references=CLUSTERED_SHARDS,
+    output:
+        "results/{run}/curation/{corpus}/links/{tile}.parquet",
+    log:
+        "results/{run}/logs/link_clips/{corpus}.{tile}.log",
+    benchmark:
+        "results/{run}/benchmarks/link_clips/{corpus}.{tile}.tsv"
+    wildcard_constraints:
+        tile=r"\d+-\d+",
+    conda:
+        SEARCH_ENVIRONMENT
+    resources:
+        **resources_of("link_clips"),
+    params:
+        similarity=config["curation"]["similarity"],
+        recipe=RECIPES["link_clips"],
+    script:
+        "../workflow_scripts/link_clips.py"
+
+
+rule collect_captions:
+    input:
+        references=CLUSTERED_SHARDS,
+    output:
+        targets="results/{run}/curation/{corpus}/targets.parquet",
+        ngrams="results/{run}/curation/{corpus}/ngrams.parquet",
+    log:
+        "results/{run}/logs/collect_captions/{corpus}.log",
+    benchmark:
+        "results/{run}/benchmarks/collect_captions/{corpus}.tsv"
+    conda:
+        SEARCH_ENVIRONMENT
+    resources:
+        **resources_of("collect_captions"),
+    params:
+        recipe=RECIPES["compare_captions"],
+    script:
+        "../workflow_scripts/collect_captions.py"
+
+
+rule compare_captions:
+    input:
+        targets="results/{run}/curation/{corpus}/targets.parquet",
+        ngrams="results/{run}/curation/{corpus}/ngrams.parquet",
+    output:
+        "results/{run}/curation/{corpus}/captions/{tile}.parquet",
+    log:
+        "results/{run}/logs/compare_captions/{corpus}.{tile}.log",
+    benchmark:
+        "results/{run}/benchmarks/compare_captions/{corpus}.{tile}.tsv"
+    wildcard_constraints:
+        tile=r"\d+-\d+",
+    conda:
+        SEARCH_ENVIRONMENT
+    resources:
+        **resources_of("compare_captions"),
+    params:
+        blocks=curation_blocks,
+        similarity=config["curation"]["caption_similarity"],
+        recipe=RECIPES["compare_captions"],
+    script:
+        "../workflow_scripts/compare_captions.py"
 
 
 rule cluster_corpus:
     input:
-        references=f"results/{{run}}/data/corpus-{{corpus}}/shards-{CLUSTERED}.json",
-        index=f"results/{{run}}/index/{{corpus}}/{CLUSTERED}.faiss",
-        lists=f"results/{{run}}/index/{{corpus}}/{CLUSTERED}.lists",
+        unpack(index_or_tiles),
+        references=CLUSTERED_SHARDS,
     output:
         "results/{run}/prompts/signals-{corpus}.parquet",
     log:
@@ -24,7 +138,7 @@ rule cluster_corpus:
     resources:
         **resources_of("cluster_corpus"),
     params:
-        curation={key: config["curation"][key] for key in ("similarity", "min_information", "caption_similarity")},
+        curation=curation_keys("similarity", "min_information", "caption_similarity"),
         block=config["search"]["block"],
         code=RECIPES["cluster_corpus"],
     script:
@@ -34,7 +148,7 @@ rule cluster_corpus:
 rule curate_prompts:
     input:
         signals="results/{run}/prompts/signals-{corpus}.parquet",
-        about="results/{run}/index/{corpus}/content.json",
+        about=how_clustered,
         scores=lambda wildcards: [
             f"{audit.root}/detection/{name}.one_step.parquet" for name in audit.models_of(wildcards.corpus, audit.guided)
         ],

@@ -5,10 +5,14 @@ from functools import partial
 import faiss
 
 from vidmem._base.logs import LOGGER, start_logging
-from vidmem._base.store import load_tables, save_table
+from vidmem._base.shards import load_shards
+from vidmem._base.store import load_table, load_tables, save_table, save_table_parts
+from vidmem._base.table_parts import StoredParts
 from vidmem._models.prompts.curation import static_signals
 from vidmem._models.prompts.near_duplicates import near_duplicate_clusters
-from vidmem._search.faiss_index import open_index
+from vidmem._pipeline.curation.clusters import Clusters
+from vidmem._pipeline.curation.signals import signal_parts
+from vidmem._search.faiss_index import open_for_search
 from vidmem._search.index_vectors import frame_blocks, indexed_frames, stored_vectors
 from vidmem._search.references import ReferenceShards
 
@@ -18,7 +22,7 @@ def cluster_corpus(inputs, curation: dict, block: int, threads: int, destination
     references = ReferenceShards.listed(inputs.references, "content")
     clips = load_tables([clips for clips, _, _ in references.files])
     found, stored = indexed_frames(references), partial(stored_vectors, references)
-    index, limits = open_index(inputs.index), (curation["similarity"], curation["min_information"])
+    index, limits = open_for_search(inputs.index), (curation["similarity"], curation["min_information"])
     clusters = near_duplicate_clusters(clips, index, *found, frame_blocks(references, block), stored, *limits)
     inside = clusters[clusters["cluster_reason"] == ""]
     LOGGER.info("%d clips in %d clusters", len(inside), inside["cluster"].nunique())
@@ -26,7 +30,16 @@ def cluster_corpus(inputs, curation: dict, block: int, threads: int, destination
     save_table(destination, static_signals(clips, clusters, curation["caption_similarity"]))
 
 
+def merge_tiles(inputs, min_information: float, destination: str) -> None:
+    clusters = Clusters(load_shards(inputs.references)["clips"], map(load_table, inputs.links))
+    captions = map(load_table, inputs.captions)
+    save_table_parts(destination, signal_parts(StoredParts(inputs.targets), captions, clusters, min_information, destination))
+
+
 if "snakemake" in globals():
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
     params = snakemake.params
-    cluster_corpus(snakemake.input, params.curation, params.block, snakemake.threads, snakemake.output[0])
+    if hasattr(snakemake.input, "links"):
+        merge_tiles(snakemake.input, params.curation["min_information"], snakemake.output[0])
+    else:
+        cluster_corpus(snakemake.input, params.curation, params.block, snakemake.threads, snakemake.output[0])

@@ -2,24 +2,22 @@
 
 from pathlib import Path
 
+from vidmem._base.clip_shards import ClipShards
 from vidmem._base.logs import LOGGER, start_logging
-from vidmem._base.store import load_table, save_table
-from vidmem._extract.clip_features import listed_clips
-from vidmem._models.prompts.audit_prompts import prompts_of_corpus, prompts_of_file, unprompted
+from vidmem._base.store import save_table
+from vidmem._base.table_parts import StoredParts
+from vidmem._models.prompts.audit_prompts import CLIP_COLUMNS, prompts_of_file, prompts_of_shards, unprompted
 
 
 def list_prompts(clips: str, signals: list[str], prompts: dict, unconditional: int, destination: Path) -> None:
-    corpus = listed_clips(clips)
+    corpus = ClipShards.listed(clips)
     if unconditional:
         table = unprompted(unconditional)
     elif prompts["file"]:
-        table = prompts_of_file(prompts["file"], corpus, prompts["limit"], prompts["columns"])
+        table = prompts_of_file(prompts["file"], corpus.rows, prompts["limit"], prompts["columns"])
     else:
-        ranks = None
-        if signals:
-            ranked = load_table(signals[0]).dropna(subset="rank")
-            ranks = dict(zip(ranked["prompt"].str.strip(), ranked["rank"]))
-        table = prompts_of_corpus(corpus, prompts["splits"], prompts["limit"], ranks)
+        ranks = StoredParts(signals[0], ["prompt", "rank"]) if signals else ()
+        table = prompts_of_shards(corpus.each(*CLIP_COLUMNS), prompts["splits"], prompts["limit"], ranks)
     LOGGER.info("%d prompts: %s", len(table), table["status"].value_counts().to_dict())
     save_table(destination, table)
 

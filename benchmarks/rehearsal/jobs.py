@@ -81,7 +81,7 @@ def _scale_limits(job: Any, run: Run) -> None:
     if run.is_thin and job.params.get("blocks"):
         job.params.blocks = run.clips // run.block_clips  # the run's two blocks are the first of so many
     elif job.wildcards.get("tile") and not run.is_thin:
-        from vidmem._models.prompts.large import caption_tiles, links
+        from vidmem._pipeline.curation import caption_tiles, links
 
         # These buffers shrink with the block, so that the memory of a real tile follows in proportion.
         for module, name in ((links, "HELD_KEYFRAMES"), (links, "STREAMED_SEGMENTS"), (caption_tiles, "VECTORIZED_LETTERS")):

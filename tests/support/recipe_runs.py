@@ -162,7 +162,9 @@ def run_windows(project: Path) -> Path:
 
 
 def run_whole(project: Path) -> Path:
-    """Read whole videos."""
+    """Read whole videos, and curate them as a large corpus."""
     write_footage(project)
     config = COMMON | {"run": "whole", "coverage": "whole", "corpora": {"tiny": CORPUS | {"size": [SIDE, SIDE]}}}
-    return make(project, config, ["data/corpus-tiny/0.flows.npy", "data/generated-supplied/0.flows.npy"])
+    config["curation"] = {"blocks": 1, "caption_similarity": 0.01}
+    targets = ["data/corpus-tiny/0.flows.npy", "data/generated-supplied/0.flows.npy", "prompts/curated-tiny.parquet"]
+    return make(project, config, targets)

@@ -66,6 +66,8 @@ STAGES = {
     "train_model": Stage("windows", COMPUTED, ["trained/*/unet/*.safetensors"]),
     "read_videos": Stage("whole", COMPUTED, ["data/corpus-tiny/0.clips.parquet", "data/corpus-tiny/0.descriptors.*"]),
     "read_samples": Stage("whole", COMPUTED, ["data/generated-*/0.clips.parquet", "data/generated-*/0.descriptors.*"]),
+    "link_clips": Stage("whole", COMPUTED, ["curation/tiny/sample.npy", "curation/tiny/pooled/*", "curation/tiny/links/*"]),
+    "compare_captions": Stage("whole", COPIED, ["curation/tiny/*.parquet", "curation/tiny/captions/*", "prompts/signals-*"]),
     "flow_videos": Stage("whole", FLOW, ["data/*/0.flows.*"]),
 }
 

@@ -27,6 +27,13 @@ properties:
     exclusiveMinimum: 0
     maximum: 1
     default: 0.65
+  blocks:
+    description: >-
+      Blocks of a large corpus; each pair of them is a job. With 0, one job compares all keyframes.
+      By default it follows from the size of each corpus.
+    type: integer
+    minimum: 0
+    maximum: 1000
   licence: {type: string, maxLength: 400, default: not stated, description: Licence note for the captions.}
   lists:
     description: Extra prompt lists, appended with their labels.

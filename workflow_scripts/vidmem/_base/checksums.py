@@ -139,16 +139,31 @@ def sign_table(content: bytes) -> bytes:
 
 
 def sign_table_file(file: BinaryIO) -> None:
-    """Do what sign_table does to a Parquet file that is open for reading and writing, without holding it in memory."""
-    file.seek(-8, os.SEEK_END)
-    metadata_start = file.seek(-8 - int.from_bytes(file.read(4), "little"), os.SEEK_END)
-    place = metadata_start + _place_of_crc(file.read())
+    """Sign an open Parquet file as sign_table does, without holding it in memory."""
+    place, crc = _table_file_crc(file)
+    file.seek(place)
+    file.write(crc)
+
+
+def check_table_file(path: Path | str) -> None:
+    """Check a Parquet file as check_table does. Only a damaged file is held in memory."""
+    with open(path, "rb") as file:
+        place, crc = _table_file_crc(file)
+        file.seek(place)
+        if file.read(8) != crc:
+            check_table(path, Path(path).read_bytes())
+
+
+def _table_file_crc(file: BinaryIO) -> tuple[int, bytes]:
+    """Where a Parquet file states its CRC-32, which is near its end, and the eight digits that belong there."""
+    start = max(file.seek(0, os.SEEK_END) - BLOCK, 0)
     file.seek(0)
     crc = 0
-    while block := file.read(2**20):
-        crc = zlib.crc32(block, crc)
-    file.seek(place)
-    file.write(f"{crc:08x}".encode())
+    for offset in range(0, start, BLOCK):
+        crc = zlib.crc32(file.read(min(BLOCK, start - offset)), crc)
+    end = file.read()
+    place = max(_place_of_crc(end), 0)
+    return start + place, f"{_table_crc(end, place, crc):08x}".encode()
 
 
 def check_table(path: Path | str, content: bytes) -> None:
@@ -194,9 +209,9 @@ def _place_of_crc(content: bytes) -> int:
     return found.start(1) if found else -1
 
 
-def _table_crc(content: bytes, place: int) -> int:
+def _table_crc(content: bytes, place: int, before: int = 0) -> int:
     view = memoryview(content)
-    return zlib.crc32(view[place + 8 :], zlib.crc32(b"00000000", zlib.crc32(view[:place])))
+    return zlib.crc32(view[place + 8 :], zlib.crc32(b"00000000", zlib.crc32(view[:place], before)))
 
 
 def _crc(data: Any) -> int:

@@ -24,7 +24,16 @@ import numpy as np
 
 from .._compat.formats import format_of, read_columns, with_former_columns, with_former_keys
 from ..errors import VidmemError
-from .checksums import TABLE_KEYS, CheckedFile, append_checksums, check_table, damaged, sign_table, sign_table_file
+from .checksums import (
+    TABLE_KEYS,
+    CheckedFile,
+    append_checksums,
+    check_table,
+    check_table_file,
+    damaged,
+    sign_table,
+    sign_table_file,
+)
 from .formula_text import guard_text, unguarded_text
 from .machine.faults import raise_if_machine_fault
 from .machine.file_locks import lock_file, released_path
@@ -71,7 +80,7 @@ def writing(path: Path | str) -> Iterator[BinaryIO]:
                 raise
     except OSError as error:
         if error.filename is None or Path(error.filename) in (temporary, *path.parents):
-            raise _named(error, path) from error
+            raise named_error(error, path) from error
         raise
 
 
@@ -96,7 +105,7 @@ def _claim(temporary: Path) -> BinaryIO:
     return file
 
 
-def _named(error: OSError, path: Path) -> Exception:
+def named_error(error: OSError, path: Path) -> Exception:
     """Error of the operating system as a VidmemError that names the file, if the user can act on it."""
     again = "then run again: it goes on from the files that are whole"
     if error.errno in NO_ROOM:
@@ -260,10 +269,12 @@ def save_table_parts(path: Path | str, parts: Iterable[pd.DataFrame]) -> None:
 
     tables = (_as_stored(path, part) for part in parts)
     first = next(tables)
+    if not len(first):  # its columns may have no types
+        first = next(filter(len, tables), first)
     with writing(path) as file:
         with parquet.ParquetWriter(file, first.schema) as writer:
-            for table in chain([first], tables):
-                writer.write_table(table)
+            for table in chain([first], filter(len, tables)):
+                writer.write_table(table.cast(first.schema))
         sign_table_file(file)
 
 
@@ -280,7 +291,7 @@ def load_table_parts(path: Path | str) -> Iterator[pd.DataFrame]:
     """Yield the parts of a saved table with the columns that it was saved with. Errors: see load_table."""
     import pyarrow.parquet as parquet
 
-    check_table(path, Path(path).read_bytes())
+    check_table_file(path)
     with open(path, "rb") as file:
         table = parquet.ParquetFile(file)
         for number in range(table.num_row_groups):

@@ -50,6 +50,8 @@ RECIPES: dict[str, int | str] = {
     "fill_index": "7347eb6d2c18",
     "merge_index": "ee701a8650c4",
     "cluster_corpus": "02df173540e2",
+    "link_clips": 1,
+    "compare_captions": 1,
     "compute_flow": "56e4856f34ba",
     "describe_frames": "ca7f0502a49a",
     "probe_model": "c86612c92424",

@@ -7,7 +7,7 @@ import pandas as pd
 import pytest
 
 from hostile_prompts import HOSTILE
-from vidmem._models.prompts.captions import caption_groups, letter_vectors, normalise_caption, rare_part
+from vidmem._models.prompts.captions import caption_groups, letter_vectors, normalise_caption
 
 
 def test_captions_are_normalised():
@@ -67,7 +67,8 @@ def slow_groups(texts, training, similarity):
 
 @pytest.mark.parametrize("similarity", [0.3, 0.6, 0.8, 0.97])
 def test_caption_groups_are_those_of_all_pairs(captions, similarity, monkeypatch):
-    monkeypatch.setattr("vidmem._models.prompts.captions.BLOCK", 7)
+    monkeypatch.setattr("vidmem._models.prompts.captions.BLOCK", 17)
+    monkeypatch.setattr("vidmem._models.prompts.captions.ROWS", 11)
     texts, training = captions[:80], captions[40:]
     found = caption_groups(texts, training, similarity)
     identical, near = slow_groups(texts, training, similarity)
@@ -84,14 +85,12 @@ def test_caption_groups_do_not_depend_on_the_order(captions, stream):
     pd.testing.assert_frame_equal(found, wanted.iloc[order].reset_index(drop=True))
 
 
-def test_few_pairs_are_multiplied_out(stream):
-    """The prefix filter must spare most pairs of captions that share common words, or a large corpus takes for ever."""
-    texts = sorted({f"gameplay of {a}{b}, a {a} runs" for a in "abcdefghij" for b in "klmnopqrst"})
-    vectors = letter_vectors(np.array([normalise_caption(text) for text in texts], dtype=object))
-    rare = rare_part(vectors, 0.9)
-    everyone, candidates = (vectors @ vectors.T).nnz, (rare @ rare.T).nnz
-    assert everyone == len(texts) ** 2
-    assert candidates < everyone / 4
+def test_a_pair_at_the_threshold_is_decided_in_double_precision():
+    texts = ["a red ball rolls", "a red ball rolls away"]
+    vectors = letter_vectors(np.array(texts, dtype=object))
+    cosine = (vectors @ vectors.T)[0, 1]
+    assert list(caption_groups(texts, texts, cosine - 1e-12)["n_near_captions"]) == [1, 1]
+    assert list(caption_groups(texts, texts, cosine + 1e-12)["n_near_captions"]) == [0, 0]
 
 
 def test_no_captions_are_no_groups():

@@ -290,7 +290,7 @@ MOVED = {
     "planning.workload": "_workflow.estimate.workload _compat.forwarding.old_estimate",
     "prompts._sample_prompts": "_models.prompts.sample_prompts",
     "prompts.audit_prompts": "_models.prompts.audit_prompts",
-    "prompts.captions": "_models.prompts.captions",
+    "prompts.captions": "_models.prompts.captions _compat.forwarding.old_captions",
     "prompts.curation": "_models.prompts.curation",
     "prompts.near_duplicates": "_models.prompts.near_duplicates",
     "prompts.negatives": "_models.prompts.negatives",

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 import unicodedata
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
@@ -14,8 +13,25 @@ if TYPE_CHECKING:
     from scipy.sparse import csr_matrix
 
 NGRAM = 4  # characters of an n-gram, which never spans two words
+ANALYSIS = {"analyzer": "char_wb", "ngram_range": (NGRAM, NGRAM), "lowercase": False}  # for scikit-learn's vectorizers
 
-BLOCK = 2048  # rows of a sparse product that are computed at once
+BLOCK = 2048  # columns of a product that are computed at once
+ROWS = 512  # and its rows
+COMMON = 0.05  # fraction of the captions with an n-gram, above which a dense product is faster
+ROUNDING = 1e-4  # a product in float32 that is this close to the threshold is computed again in float64
+
+
+class _Replacements(dict[int, str]):
+    """Table for str.translate, which is filled as letters occur."""
+
+    def __missing__(self, code: int) -> str:
+        # Punctuation and control characters separate words. Direction marks and joiners (category Cf) stand within words.
+        kind = unicodedata.category(chr(code))
+        self[code] = "" if kind == "Cf" else " " if kind[0] in "PC" else chr(code)
+        return self[code]
+
+
+_REPLACEMENTS = _Replacements()
 
 
 def normalise_caption(text: str) -> str:
@@ -30,11 +46,12 @@ def normalise_caption(text: str) -> str:
     '?!'
     """
     folded = unicodedata.normalize("NFKC", unicodedata.normalize("NFKC", text).casefold())
-    # Punctuation and control characters separate words. Direction marks and joiners (category Cf) stand within words.
-    kept = "".join(
-        "" if (kind := unicodedata.category(letter)) == "Cf" else " " if kind[0] in "PC" else letter for letter in folded
-    )
-    return re.sub(r"\s+", " ", kept).strip() or text.strip()
+    return " ".join(folded.translate(_REPLACEMENTS).split()) or text.strip()
+
+
+def text_hashes(texts: pd.Series) -> np.ndarray:
+    """A hash of each text, uint64 [n], which is the same in every process."""
+    return pd.util.hash_array(texts.to_numpy(dtype=object), categorize=False)
 
 
 def caption_groups(texts: Sequence[str], training: Sequence[str], similarity: float) -> pd.DataFrame:
@@ -59,9 +76,9 @@ def caption_groups(texts: Sequence[str], training: Sequence[str], similarity: fl
     universe = np.array(sorted({*keys, *counts.index}), dtype=object)
     weights = counts.reindex(universe).fillna(0).to_numpy(dtype=np.int64)
     near = np.zeros(len(universe), np.int64)
-    for first, second in _near_pairs(letter_vectors(universe), similarity) if len(universe) else ():
-        np.add.at(near, first, weights[second])
-        np.add.at(near, second, weights[first])
+    if len(universe):
+        vectors = letter_vectors(universe)
+        near = np.add(*count_near(vectors, vectors, (weights, weights), similarity))
     place = pd.Index(universe).get_indexer(np.array(keys, dtype=object))
     return pd.DataFrame({"caption": keys, "n_identical_captions": weights[place], "n_near_captions": near[place]})
 
@@ -70,37 +87,62 @@ def letter_vectors(captions: np.ndarray) -> csr_matrix:
     """TF-IDF vectors of captions, of unit norm; the columns are n-grams, from the most common to the rarest."""
     from sklearn.feature_extraction.text import TfidfVectorizer
 
-    vectors = TfidfVectorizer(analyzer="char_wb", ngram_range=(NGRAM, NGRAM), lowercase=False).fit_transform(captions)
+    vectors = TfidfVectorizer(**ANALYSIS).fit_transform(captions)
     vectors = vectors.tocsr()[:, np.argsort(-np.bincount(vectors.indices, minlength=vectors.shape[1]), kind="stable")]
     vectors.sort_indices()
     return vectors
 
 
-def _near_pairs(vectors: csr_matrix, similarity: float) -> Iterator[tuple[np.ndarray, np.ndarray]]:
-    """Find every pair of rows whose inner product reaches the similarity, each pair once, without computing all products.
+def count_near(
+    first: csr_matrix, second: csr_matrix, weights: tuple[np.ndarray, np.ndarray], similarity: float
+) -> tuple[np.ndarray, np.ndarray]:
+    """For each caption of two sets, add up the weights of the near captions in the other set. Every pair is compared.
 
-    Leave out the most common features of a vector as long as their norm stays below the similarity: they alone cannot reach it.
-    A near pair therefore shares a feature that is rare for both rows. Only such pairs are multiplied out (prefix filter,
-    Bayardo et al. 2007).
+    Args:
+        first, second: vectors as of letter_vectors, [m, g] and [n, g]. If both are one object, each pair of different rows
+            is compared once, and a caption's count is the sum of both results.
+        weights: of the captions of each set, int [m] and [n].
+
+    Returns:
+        int64 [m] and [n].
     """
-    rare = rare_part(vectors, similarity)
-    columns = rare.T.tocsr()
-    for start in range(0, rare.shape[0], BLOCK):
-        shared = (rare[start : start + BLOCK] @ columns).tocoo()
-        first, second = shared.row.astype(np.int64) + start, shared.col.astype(np.int64)
-        first, second = first[first < second], second[first < second]
-        for at in range(0, len(first), 32 * BLOCK):
-            pair = first[at : at + 32 * BLOCK], second[at : at + 32 * BLOCK]
-            near = np.asarray(vectors[pair[0]].multiply(vectors[pair[1]]).sum(axis=1)).ravel() >= similarity
-            yield pair[0][near], pair[1][near]
+    of_first = np.zeros(first.shape[0], np.int64)
+    of_second = np.zeros(second.shape[0], np.int64)
+    for rows, columns in _near_pairs(first, second, similarity):
+        np.add.at(of_first, rows, weights[1][columns])
+        np.add.at(of_second, columns, weights[0][rows])
+    return of_first, of_second
 
 
-def rare_part(vectors: csr_matrix, similarity: float) -> csr_matrix:
-    """Rows without their most common features: those features whose squares add up to less than the squared similarity."""
-    squares = np.r_[0.0, np.cumsum(vectors.data**2)]
-    before = np.repeat(squares[vectors.indptr[:-1]], np.diff(vectors.indptr))
-    kept = squares[1:] - before >= similarity**2 - 1e-6
-    rare = vectors.copy()
-    rare.data[~kept] = 0
-    rare.eliminate_zeros()
-    return rare
+def _near_pairs(first: csr_matrix, second: csr_matrix, similarity: float) -> Iterator[tuple[np.ndarray, np.ndarray]]:
+    """Rows of both sets whose inner product reaches the similarity; see count_near.
+
+    A sparse product pays for every n-gram that two captions share, so the common n-grams are multiplied as dense matrices.
+    Templated captions then cost no more than others.
+    """
+    n_common = min(int((np.bincount(second.indices) > COMMON * second.shape[0]).sum()), BLOCK)
+    pieces = {top: _split(first[top : top + ROWS], n_common) for top in range(0, first.shape[0], ROWS)}
+    for left in range(0, second.shape[0], BLOCK):
+        common, rare = _split(second[left : left + BLOCK], n_common)
+        common = common.toarray().T
+        rare = rare.T.tocsr()
+        for top, (own_common, own_rare) in pieces.items():
+            if first is second and top >= left + BLOCK:
+                break
+            scores = (own_rare @ rare).toarray()
+            scores += own_common.toarray() @ common
+            places = np.flatnonzero(scores >= similarity - ROUNDING)
+            rows = top + places // scores.shape[1]
+            columns = left + places % scores.shape[1]
+            is_near = rows < columns if first is second else np.ones(len(rows), bool)
+            unsure = is_near & (scores.ravel()[places] < similarity + ROUNDING)
+            if unsure.any():
+                exact = first[rows[unsure]].multiply(second[columns[unsure]]).sum(axis=1)
+                is_near[unsure] = np.asarray(exact).ravel() >= similarity
+            yield rows[is_near], columns[is_near]
+
+
+def _split(vectors: csr_matrix, n_common: int) -> tuple[csr_matrix, csr_matrix]:
+    """The first columns and the others, in float32."""
+    vectors = vectors.astype(np.float32)
+    return vectors[:, :n_common], vectors[:, n_common:]

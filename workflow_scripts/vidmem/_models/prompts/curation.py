@@ -12,7 +12,7 @@ A high value is suspicious. The combined rank is a mean of the ranks by single s
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 
 import numpy as np
 import pandas as pd
@@ -47,19 +47,25 @@ def static_signals(clips: pd.DataFrame, clusters: pd.DataFrame, caption_similari
         the clip), caption, cluster, cluster_reason, STATIC and the columns of rank_prompts.
     """
     table = prompts_of_corpus(clips, SPLITS)
-    # Clips whose file cannot be read here count, too: the captions of these clips were in the training data all the same.
-    first = clips["clip_id"] == clips["clip_id"].map(video_of)  # a caption counts once for each video, not for each window
-    training = clips.loc[clips["split"].isin(REFERENCE_SPLITS) & first, "caption"]
+    training = clips.loc[counts_as_training(clips), "caption"]
     said = table["status"] == "ok"
     groups = caption_groups(list(table["prompt"][said]), list(training), caption_similarity)
     for name in groups:
         kind = "str" if name == "caption" else "Int64"
-        table[name] = groups[name].set_axis(table.index[said]).reindex(table.index).astype(kind)
+        table[name] = groups[name].astype(kind).set_axis(table.index[said]).reindex(table.index)
     table["caption"] = table["caption"].fillna("")
     found = clusters.set_index("clip_id").loc[table["target"]].reset_index(drop=True)
     states = clips.set_index("clip_id")["status"].map(AVAILABLE).fillna("unknown")
     table["availability"] = states.loc[table["target"]].to_numpy()
     return rank_prompts(pd.concat([table.reset_index(drop=True), found], axis=1).astype({"copies": "Int64"}), STATIC)
+
+
+def counts_as_training(clips: pd.DataFrame) -> pd.Series:
+    """Whether each clip's caption counts as a training caption, which it does once for a video, not for each window.
+
+    Clips whose file cannot be read here count, too: their captions were in the training data all the same.
+    """
+    return clips["split"].isin(REFERENCE_SPLITS) & (clips["clip_id"] == clips["clip_id"].map(video_of))
 
 
 def add_white_box(table: pd.DataFrame, scores: Mapping[str, pd.DataFrame]) -> pd.DataFrame:
@@ -77,8 +83,6 @@ def add_white_box(table: pd.DataFrame, scores: Mapping[str, pd.DataFrame]) -> pd
     text, shares = table["prompt"].str.strip(), []
     for model, probed in scores.items():
         best = probed.assign(prompt=probed["prompt"].str.strip()).groupby("prompt")["value"].max().dropna()
-        strange = int((~best.index.isin(text)).sum())
-        LOGGER.info("%s: %d prompts probed, %d of them not among the curated prompts", model, len(best), strange)
         share = (best.rank() - 0.5) / max(len(best), 1)
         table = table.assign(**{f"white_box_{model}": text.map(best).astype(float)})
         shares.append(text.map(share).astype(float))
@@ -140,20 +144,58 @@ def rank_prompts(table: pd.DataFrame, signals: Sequence[str] = SIGNALS) -> pd.Da
     Returns:
         The table with rank (1, 2, ...), combined, and rank_<signal>, which is missing where the signal is missing.
     """
-    usable_rows, shares = (table["status"] == "ok").to_numpy(), {}
+    table = with_signal_ranks(table, value_ranks([table], signals))
+    return with_rank(table.iloc[rank_order([table])])
+
+
+def value_ranks(parts: Iterable[pd.DataFrame], signals: Sequence[str]) -> dict[str, pd.DataFrame]:
+    """For each signal, the rank of every value among the usable prompts of all parts, and its share (rank - 0.5) / prompts."""
+    counts = {name: pd.Series(index=pd.Index([], dtype=float), dtype=float) for name in signals}
+    for part in parts:
+        for name in signals:
+            counts[name] = counts[name].add(_usable_values(part, name).value_counts(), fill_value=0)
+    ranks = {}
     for name in signals:
-        values = table[name].astype(float).to_numpy(dtype=float, na_value=np.nan)
-        measured = usable_rows & ~np.isnan(values)
-        ranks = np.full(len(table), np.nan)
-        ranks[measured] = pd.Series(-values[measured]).rank().to_numpy()
-        table = table.assign(**{f"rank_{name}": ranks})
-        if len(np.unique(values[measured])) > 1:
-            shares[name] = (ranks - 0.5) / measured.sum()
-    count = sum((~np.isnan(share) for share in shares.values()), np.zeros(len(table), int))
-    total = sum((np.nan_to_num(share) for share in shares.values()), np.zeros(len(table)))
-    combined = np.divide(total, count, out=np.full(len(table), np.nan), where=count > 0)
-    LOGGER.info("signals that differ between prompts: %s", ", ".join(shares) or "none")
-    keys = [name for name in ("prompt_id", "source", "line") if name in table]
-    table = table.assign(combined=combined, unusable=~usable_rows).sort_values(["unusable", "combined", *keys])
-    order = pd.array(np.where(table["unusable"], np.nan, np.arange(1, len(table) + 1)), dtype="Int64")
-    return table.assign(rank=order).drop(columns="unusable").reset_index(drop=True)
+        ties = counts[name].sort_index(ascending=False)
+        rank = ties.cumsum() - (ties - 1) / 2
+        ranks[name] = pd.DataFrame({"rank": rank, "share": (rank - 0.5) / ties.sum()})
+    LOGGER.info("signals that differ between prompts: %s", ", ".join(name for name in ranks if len(ranks[name]) > 1) or "none")
+    return ranks
+
+
+def _usable_values(table: pd.DataFrame, signal: str) -> pd.Series:
+    return table[signal].astype(float).where(table["status"] == "ok")
+
+
+def with_signal_ranks(table: pd.DataFrame, ranks: Mapping[str, pd.DataFrame]) -> pd.DataFrame:
+    """Add the columns rank_<signal> and combined to some prompts, from the value_ranks of all prompts."""
+    columns = {}
+    total = np.zeros(len(table))
+    count = np.zeros(len(table), int)
+    for name, by_value in ranks.items():
+        found = by_value.reindex(_usable_values(table, name))
+        columns[f"rank_{name}"] = found["rank"].to_numpy()
+        if len(by_value) > 1:
+            total += found["share"].fillna(0).to_numpy()
+            count += found["share"].notna().to_numpy()
+    return table.assign(**columns, combined=np.divide(total, count, out=np.full(len(table), np.nan), where=count > 0))
+
+
+def rank_order(parts: Iterable[pd.DataFrame]) -> np.ndarray:
+    """Row numbers of the stacked tables of with_signal_ranks, the most suspicious prompt first. Only sort keys are held."""
+    import pyarrow as arrow
+    import pyarrow.compute as compute
+
+    tables = []
+    for part in parts:
+        keys = part.filter(["combined", "prompt_id", "source", "line"])
+        keys.insert(0, "unusable", part["status"] != "ok")
+        tables.append(arrow.Table.from_pandas(keys, preserve_index=False))
+    table = arrow.concat_tables(tables, promote_options="permissive")
+    return compute.sort_indices(table, [(name, "ascending") for name in table.column_names]).to_numpy().astype(np.int64)
+
+
+def with_rank(table: pd.DataFrame, first: int = 1) -> pd.DataFrame:
+    """Number the usable prompts of a sorted table in the column rank."""
+    ranks = np.where(table["status"] == "ok", first + np.arange(len(table)), np.nan)
+    return table.assign(rank=pd.array(ranks, dtype="Int64")).reset_index(drop=True)

@@ -9,7 +9,6 @@ import numpy as np
 import pandas as pd
 
 from ..._base.clip_table import REFERENCE_SPLITS, is_usable
-from ..._base.groups import first_names
 from ..._base.identity import video_of
 from ..._base.machine.faults import raise_if_machine_fault
 from ...errors import VidmemError
@@ -17,7 +16,28 @@ from ...errors import VidmemError
 if TYPE_CHECKING:
     import faiss
 
-EDGES = 2**20  # pairs of clips kept in memory before they are merged into the clusters
+EDGES = 2**14  # pairs of frames whose stored descriptors are compared at once
+
+
+class Forest:
+    """Disjoint sets of the numbers below a size. Unlike SciPy's DisjointSet, it looks up arrays."""
+
+    def __init__(self, size: int) -> None:
+        self._parents = np.arange(size)
+
+    def roots(self, members: np.ndarray) -> np.ndarray:
+        """The smallest number of each member's set."""
+        found = self._parents[members]
+        while ((above := self._parents[found]) != found).any():
+            self._parents[found] = self._parents[above]
+            found = above
+        self._parents[members] = found
+        return found
+
+    def join(self, members: np.ndarray) -> None:
+        """Unite the sets of some members."""
+        roots = self.roots(members)
+        self._parents[roots] = roots.min()
 
 
 def near_duplicate_clusters(
@@ -62,24 +82,21 @@ def near_duplicate_clusters(
     """
     if index.ntotal != len(rows):
         raise VidmemError(f"{index.ntotal} rows as in the index", len(rows), "near_duplicate_clusters", "build it again")
-    reasons = _why_left_out(clips, min_information)
+    reasons = why_left_out(clips, min_information)
     nodes = np.sort(clips.loc[reasons == "", "clip_id"].to_numpy(dtype=object))
     owners = pd.Index(nodes).get_indexer(np.asarray(rows, dtype=object))
-    labels, waiting, seen = np.arange(len(nodes)), [], 0
+    forest, seen = Forest(len(nodes)), 0
     for vectors in blocks:
         for first in range(0, len(vectors), batch):
             part = vectors[first : first + batch]
-            mine = owners[seen : seen + len(part)]
-            waiting.append(_edges(index, part, mine, owners, ids, stored, similarity, len(nodes)))
+            _connect(index, part, owners[seen : seen + len(part)], owners, ids, stored, similarity, forest)
             seen += len(part)
-        if sum(map(len, waiting)) > max(len(nodes), EDGES):
-            labels, waiting = _joined(labels, waiting), []
     if seen != len(rows):
         raise VidmemError(f"{len(rows)} frames as in the index", seen, "near_duplicate_clusters", "build it again")
-    return _cluster_table(clips, reasons, nodes, _joined(labels, waiting))
+    return _cluster_table(clips, reasons, nodes, forest.roots(np.arange(len(nodes))))
 
 
-def _why_left_out(clips: pd.DataFrame, min_information: float) -> pd.Series:
+def why_left_out(clips: pd.DataFrame, min_information: float) -> pd.Series:
     """Why each clip is not in the graph; '' for those that are."""
     reasons = pd.Series("", index=clips.index, dtype=object)
     low = clips["information"] < min_information
@@ -90,21 +107,21 @@ def _why_left_out(clips: pd.DataFrame, min_information: float) -> pd.Series:
     return reasons
 
 
-def _edges(
+def _connect(
     index: faiss.Index, vectors: np.ndarray, queries: np.ndarray, owners: np.ndarray, ids: np.ndarray,
-    stored: Callable[[np.ndarray], np.ndarray], similarity: float, nodes: int,
-) -> np.ndarray:  # fmt: skip
-    """Pairs of clips that the frames of a batch connect, each pair once, as the number smaller * nodes + larger, int64.
+    stored: Callable[[np.ndarray], np.ndarray], similarity: float, forest: Forest,
+) -> None:  # fmt: skip
+    """Join the clips that the frames of a batch connect. Clips that are connected already are not compared again.
 
     Args:
         vectors: descriptors of the frames of the batch, [n, d].
         queries: node of every frame of the batch, [n]; -1 for a clip that is not in the graph.
         owners: node of every frame in the index; -1 for a clip that is not in the graph.
-        nodes: number of nodes.
+        forest: the clusters of the nodes so far.
     """
     mine = queries >= 0
     if not mine.any():
-        return np.zeros(0, np.int64)
+        return
     # FAISS returns frames strictly above the radius, but a frame exactly at the similarity counts, too.
     radius = float(np.nextafter(np.float32(similarity), np.float32(-1)))
     try:
@@ -114,24 +131,15 @@ def _edges(
         found = str(error).split("\n")[0][:120]
         raise VidmemError("an index that can search a range", found, "search.index", "use Flat") from error
     asked = np.repeat(np.flatnonzero(mine), np.diff(limits.astype(np.int64)))
-    pairs = np.stack([queries[asked], owners[np.searchsorted(ids, hits)]])
-    other = (pairs[1] >= 0) & (pairs[0] != pairs[1])
-    scores = np.einsum("nd,nd->n", vectors[asked[other]].astype(np.float32), stored(hits[other]).astype(np.float32))
-    pairs = np.sort(pairs[:, other][:, scores >= np.float32(similarity)], axis=0).astype(np.int64)
-    return np.unique(pairs[0] * nodes + pairs[1])
-
-
-def _joined(labels: np.ndarray, edges: list[np.ndarray]) -> np.ndarray:
-    """Labels of all nodes after further edges are added; the label of a node is the smallest node of its component."""
-    count = len(labels)
-    if not any(map(len, edges)):
-        return labels
-    codes = np.concatenate([np.zeros(0, np.int64), *edges])
-    pairs = np.unique(labels[codes // count].astype(np.int64) * count + labels[codes % count])
-    firsts = first_names(divmod(pair, count) for pair in pairs.tolist())
-    joined = np.arange(count)
-    joined[list(firsts)] = list(firsts.values())
-    return joined[labels]
+    steps = -(-len(hits) // EDGES)
+    for step in range(steps):  # each takes hits of all frames, so that the first connects most of a large cluster
+        frames, found = asked[step::steps], hits[step::steps]
+        pairs = np.stack([queries[frames], owners[np.searchsorted(ids, found)]], axis=1)
+        apart = (pairs[:, 1] >= 0) & (forest.roots(pairs[:, 0]) != forest.roots(pairs[:, 1]))
+        if apart.any():
+            scores = np.einsum("nd,nd->n", vectors[frames[apart]].astype(np.float32), stored(found[apart]).astype(np.float32))
+            for pair in np.unique(pairs[apart][scores >= np.float32(similarity)], axis=0):
+                forest.join(pair)
 
 
 def _cluster_table(clips: pd.DataFrame, reasons: pd.Series, nodes: np.ndarray, labels: np.ndarray) -> pd.DataFrame:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 import string
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from pathlib import Path
 
 import pandas as pd
@@ -70,18 +70,19 @@ def _checked_grammar(grammar: object, where: str) -> tuple[list[str], dict[str, 
     return templates, known
 
 
-def negative_prompts(texts: Sequence[str], captions: pd.Series, faults: Sequence[str] = ()) -> pd.DataFrame:
+def negative_prompts(texts: Sequence[str], captions: Iterable[str], faults: Sequence[str] = ()) -> pd.DataFrame:
     """Table of negative prompts. A prompt that is a caption of the corpus gets the status 'skipped', with the reason.
 
     Args:
         texts: prompts, any text.
-        captions: captions of the corpus.
+        captions: captions of the corpus. They are read once, and not kept.
         faults: for each prompt why its list left it out, '' if it did not; empty if there is no list.
 
     Returns:
         Table of audit_prompts.COLUMNS; the split is 'negative', copies is 0, and there is no target.
     """
-    known, rows = {normalise_caption(caption) for caption in captions}, []
+    known = set(map(normalise_caption, texts)).intersection(map(normalise_caption, captions)) if len(texts) else set()
+    rows = []
     seen: Counter[str] = Counter()
     for text, fault in zip(texts, faults or [""] * len(texts), strict=True):
         folded, repeats = normalise_caption(text), seen[text]

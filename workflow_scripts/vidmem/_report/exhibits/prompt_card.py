@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Iterable
 
 import pandas as pd
 
@@ -37,17 +38,21 @@ COLUMNS = {
     "cluster_reason": "why the target is not in the graph of near-duplicates",
     "line": "line or row of the list",
 }
+COUNTED = ["source", "status", "reason", "label_source", "label", "availability", "licence", "white_box"]
+"""Columns that the card reads."""
 
 
-def prompt_card(corpus: str, file: str, table: pd.DataFrame, provenance: dict) -> str:
+def prompt_card(corpus: str, file: str, table: pd.DataFrame | Iterable[pd.DataFrame], provenance: dict) -> str:
     """Write the card in Markdown, with the header that data set hubs read.
 
     Args:
         corpus: name of the corpus.
         file: name of the Parquet file beside the card.
-        table: table that curation.curate returns.
+        table: table that curation.curate returns, or its parts.
         provenance: everything the data set was made from, for JSON.
     """
+    groups = pd.concat(map(_groups, [table] if isinstance(table, pd.DataFrame) else table))
+    n_prompts = groups["prompts"].sum()
     text = json.dumps(provenance, indent=2, sort_keys=True, ensure_ascii=False)
     columns = pd.DataFrame([(f"`{name}`", what) for name, what in COLUMNS.items()], columns=["column", "what"])
     head = {"config_name": "default", "data_files": file}
@@ -57,13 +62,13 @@ configs: [{json.dumps(head)}]
 ---
 # Prompts prone to trigger memorization: corpus {corpus}
 
-{len(table)} prompts, ranked by how likely they are to trigger memorization in a model trained on the corpus {corpus}.
+{n_prompts} prompts, ranked by how likely they are to trigger memorization in a model trained on the corpus {corpus}.
 Made by vidmem {__version__}. A high rank marks a prompt worth testing. It is not evidence that a model memorized anything.
-{_absent(table)}
+{_absent(groups)}
 ## Contents
-{_counts(table, ["source", "status", "reason"])}
-{_counts(table, ["source", "label_source", "label"])}
-{_counts(table, ["source", "availability"])}
+{_counts(groups, ["source", "status", "reason"])}
+{_counts(groups, ["source", "label_source", "label"])}
+{_counts(groups, ["source", "availability"])}
 A prompt appears once for every source that contains it. No listed prompt is dropped: an unusable one has a status
 and a reason, but no rank. Before computing statistics, group by `cluster` (or by `target` where there is none): prompts of one
 target are not independent observations.
@@ -71,7 +76,7 @@ target are not independent observations.
 ## Columns
 {to_markdown(columns).replace(chr(92) + "`", "`")}
 ## Licences
-{_counts(table, ["source", "licence"])}
+{_counts(groups, ["source", "licence"])}
 The captions belong to their authors, and a licence for footage covers only the footage. Prompts are untrusted text:
 never use one as a path, and escape it before display.
 
@@ -91,15 +96,21 @@ Digest of all below: `{hash_text(text)[:16]}`
 """
 
 
-def _absent(table: pd.DataFrame) -> str:
+def _groups(table: pd.DataFrame) -> pd.DataFrame:
+    """Number of prompts with each combination of the COUNTED columns. white_box says whether they were probed."""
+    table = table.assign(white_box=table["white_box"].notna())
+    return table.groupby(COUNTED, dropna=False).size().rename("prompts").reset_index()
+
+
+def _absent(groups: pd.DataFrame) -> str:
     """List the signals that were not measured, so that nobody reads a missing signal as a low one."""
-    probed = table["white_box"].notna().any()
+    probed = groups["white_box"].any()
     return "" if probed else "\n**No model was probed**: `white_box` is missing everywhere and has no part in the rank.\n"
 
 
-def _counts(table: pd.DataFrame, columns: list[str], limit: int = 40) -> str:
+def _counts(groups: pd.DataFrame, columns: list[str], limit: int = 40) -> str:
     """Count prompts by the values of some columns. Only the largest groups are shown, with the number of the others."""
-    counts = table.groupby(columns, dropna=False, sort=True).size().rename("prompts").reset_index()
+    counts = groups.groupby(columns, dropna=False, sort=True)["prompts"].sum().reset_index()
     counts = counts.sort_values(["prompts", *columns], ascending=[False, *[True] * len(columns)], ignore_index=True)
     left = f"\n{len(counts) - limit} smaller groups are not shown.\n" if len(counts) > limit else ""
     shown = counts.head(limit)

@@ -6,7 +6,8 @@ from pathlib import Path
 
 import pandas as pd
 
-from ..._base.store import load_table, save_table
+from ..._base.store import save_table
+from ..._base.table_parts import StoredParts
 from ..._base.text import on_one_line
 from .run import Run
 
@@ -19,8 +20,9 @@ PROMPT_COLUMNS = (
 
 def make(run: Run) -> None:
     """Make the table of a run."""
-    curated = {Path(path).stem.removeprefix("curated-"): load_table(path) for path in run.files("prompts/curated-*.parquet")}
     limit = run.settings["curation"]["table_rows"]
+    stored = {Path(path).stem.removeprefix("curated-"): StoredParts(path) for path in run.files("prompts/curated-*.parquet")}
+    curated = {corpus: table.rows(0, limit or table.n_rows) for corpus, table in stored.items()}
     run.save_table("prompts", pd.concat([prompt_rows(*entry, limit) for entry in curated.items()], ignore_index=True))
     exact = pd.concat([first_prompts(*entry, limit) for entry in curated.items()], ignore_index=True)
     save_table(run.made("tables/prompts.csv").removesuffix(".csv") + ".parquet", exact)

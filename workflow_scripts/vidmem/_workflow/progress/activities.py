@@ -13,6 +13,8 @@ _RULES = {
     "measuring motion": "flow_videos compute_flow measure_flow fit_background",
     "building the search index": "*_index certify_duplicates",
     "comparing real {things} with each other": "find_sources search_negatives cluster_corpus",
+    "clustering near-duplicates": "sample_clips pool_clips link_clips",
+    "comparing captions": "collect_captions compare_captions",
     "comparing the motion of real videos": "search_real_motion",
     "searching for copied motion": "*_motion",
     "searching for duplicates": "search_duplicates",

@@ -193,21 +193,21 @@ rules:
 
   # Curation and prompts.
   collect_captions:
-    {wildcard: corpus, when: [blocks], seconds: {job: 0.5, clips: 2.0e-4}, memory_mb: {job: 700, clips: 1.2e-4}}
+    {wildcard: corpus, when: [blocks], seconds: {job: 1.5, clips: 6.0e-5}, memory_mb: {job: 700, clips: 6.0e-5}}
   compare_captions:
-    {wildcard: corpus, split: tile, when: [blocks], seconds: {job: 0.5, clips * corpus_clips: 5.0e-9}, memory_mb: {job: 2500}}
+    {wildcard: corpus, split: tile, when: [blocks], seconds: {job: 1.5, clips * corpus_clips: 6.5e-9}, memory_mb: {job: 2500}}
   sample_clips: {wildcard: corpus, when: [blocks], seconds: *table_s, memory_mb: {job: 1000}}
   pool_clips:
-    {wildcard: corpus, split: block, when: [blocks], seconds: {job: 0.5, pooled * share: 5.0e-4}, memory_mb: {job: 1500}}
+    {wildcard: corpus, split: block, when: [blocks], seconds: {job: 0.5, pooled * share: 3.2e-4}, memory_mb: {job: 1500}}
   link_clips:
     {wildcard: corpus, split: tile, when: [blocks],
-     seconds: {job: 0.5, pooled * pooled * share * compare_content: 0.5, pooled * share: 0.05},
+     seconds: {job: 0.5, pooled * pooled * share * compare_content: 0.7, pooled * share: 0.05},
      memory_mb: {job: 4000}}
   cluster_corpus:
     {wildcard: corpus, threads: [2, 16], min_mb: 4000,
-     seconds: {job: 0.9, clips: 1.0e-4, keyframes * keyframes * not blocks * compare_content: 1},
+     seconds: {job: 0.9, clips: 5.0e-5, clips * clips * not blocks: 6.5e-9, keyframes * keyframes * not blocks * compare_content: 1},
      memory_mb: {job: 1000, clips: 2.0e-4, index_mb * not blocks: 1}}
-  curate_prompts: {wildcard: corpus, seconds: {job: 0.3, clips: 5.0e-5}, memory_mb: *table_mb}
+  curate_prompts: {wildcard: corpus, seconds: {job: 0.3, clips: 1.5e-5}, memory_mb: *table_mb}
   list_prompts: &prompts {wildcard: model, sets: [generated], when: [not from_files], seconds: *table_s, memory_mb: {job: 1000}}
   list_negatives: {<<: *prompts, when: [guided]}
 
