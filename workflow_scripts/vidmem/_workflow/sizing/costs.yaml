@@ -45,12 +45,12 @@ rules:
      memory_mb: {job: 700, threads: 150, clips: 0.01, keyframes: 0.002}}
   read_samples:
     {wildcard: model, sets: [generated], split: shard, when: [whole, from_files], gpu: [descriptors], threads: [4, 16],
-     seconds: {job: 0.6, megapixels * decode: 1, keyframes * describe: 1, pairs: 0.0046},
+     seconds: {job: 0.6, megapixels * decode: 1, keyframes * describe: 1, pairs: 0.0046, pairs * flows_while_reading * flow: 1},
      memory_mb: {job: 700, threads: 150, clips: 0.01, keyframes: 0.002}}
   flow_videos:
     {wildcard: set, sets: &all [corpus, controls, generated, mitigated], split: shard, when: [whole],
      gpu: [flow], threads: [4, 16],
-     seconds: {job: 0.3, pairs * not flows_while_reading * flow: 1, megapixels * decodes_again * decode: 1},
+     seconds: {job: 0.3, pairs * not finds_flows * flow: 1, megapixels * decodes_again * decode: 1},
      memory_mb: {job: 700, threads: 100, pairs: 0.0005}}
 
   # Features of windows, and of samples that are generated here.

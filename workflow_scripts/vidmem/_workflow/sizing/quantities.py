@@ -7,6 +7,7 @@ import re
 from collections.abc import Mapping
 from typing import NamedTuple
 
+from ..._base.cache_files import DEFAULT_LIMIT_GB
 from ..._config.audit import Audit
 from ..._config.completion import BACKGROUND_GRID
 from ..._config.first_pass import has_first_pass, stored_preset
@@ -25,8 +26,9 @@ CONTROLS_PER_CLIP = 2.5
 """Controls of each video that controls.clips chooses: an edit, a content twin, and of every second one another speed."""
 FRAMES_PER_RESCORED_QUERY = 4
 """Frames that the full network embeds for a query after a first pass, on average. Without a first pass it is about one."""
-CACHED_PAIRS = 100_000
-"""Frame pairs of a set from which the feature cache holds too few of its frames to spare the flow a second decoding."""
+CACHED_FRAMES_PER_GB = 20_000
+CACHED_FLOWS_PER_GB = 700_000
+"""About what the feature cache holds of one set, for each GB of its limit."""
 ID_BYTES = 8
 
 
@@ -211,8 +213,14 @@ class Quantities:
         """The quantities that are 0 or 1."""
         audit = self._audit
         corpus = audit.corpus_of(name)
-        flows_while_reading = has_first_pass(self._config) and name.startswith("corpus-")
-        is_cached = self.size(name).pairs <= CACHED_PAIRS
+        cache = self._config.get("cache", {})
+        cache_gb = (cache.get("limit_gb") or DEFAULT_LIMIT_GB) if cache.get("use", True) else 0
+        pairs = self.size(name).pairs
+        is_first_pass = has_first_pass(self._config) and name.startswith("corpus-")
+        keeps_frames = name not in audit.unstored or (pairs <= CACHED_FRAMES_PER_GB * cache_gb and not is_first_pass)
+        # A job that cannot keep its frames for the job of the flow leaves that the flow itself, unless it needs a network.
+        flows_while_reading = not keeps_frames and not audit.flow_weights
+        finds_flows = flows_while_reading and pairs <= CACHED_FLOWS_PER_GB * cache_gb
         return {
             "whole": corpus in audit.whole,
             "large": audit.is_large(corpus),
@@ -223,8 +231,9 @@ class Quantities:
             "from_files": self.model_of(name) in audit.from_files,
             "guided": self.model_of(name) in audit.guided,
             "flows_while_reading": flows_while_reading,
-            "keeps_frames": is_cached and not flows_while_reading,
-            "decodes_again": not is_cached and not flows_while_reading,
+            "keeps_frames": keeps_frames,
+            "finds_flows": finds_flows,
+            "decodes_again": not keeps_frames and not finds_flows,
             "on_request": 0,
         }
 
