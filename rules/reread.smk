@@ -3,6 +3,7 @@
 import contextlib
 import functools
 from collections import Counter
+from itertools import islice
 
 from vidmem._datasets.listing import LISTED_FILES
 from vidmem._workflow import reread
@@ -62,23 +63,26 @@ def _files_of(job):
     return reread.corpus_files(config["corpora"][corpus], _listing_of(corpus).items(int(job.wildcards.shard)))
 
 
-def _is_read_differently(job, failed_again):
-    """Whether today's reader makes something else of a file of a finished job. It adds to the counts of `failed_again`."""
+def _is_read_differently(job, tried_in_vain):
+    """Whether today's reader makes something else of a file of a finished job. `tried_in_vain` counts the files tried."""
     table = str(job.output.clips)
     failures = reread.failures_of(table)
     if _has_many_files(job):
-        failures = reread.sample_failures(failures, failed_again)
+        failures = reread.sample_failures(failures, tried_in_vain)
     if failures and reread.is_read_otherwise(failures, _files_of(job)):
         return True
-    failed_again.update(map(reread.cause_of_failure, failures.values()))
+    tried_in_vain.update(map(reread.cause_of_failure, failures.values()))
     suspects = reread.suspects_of(table)
+    if _has_many_files(job):
+        suspects = dict(islice(suspects.items(), reread.TRIED_SUSPECTS - tried_in_vain["suspects"]))
+        tried_in_vain["suspects"] += len(suspects)
     return bool(suspects) and reread.has_other_pixels(suspects, _files_of(job))
 
 
 def jobs_to_reread():
     """Finished jobs with a file that is read differently now. Each table is tried once with each reader."""
     tried, again, settled = read_object(_TRIED), [], []
-    failed_again = Counter()
+    tried_in_vain = Counter()
     for job in _reading_jobs():
         table, changes = str(job.output.clips), _changes_of(job)
         if not os.path.exists(table) or tried.get(table) == [_state_of(table), *changes]:
@@ -88,7 +92,7 @@ def jobs_to_reread():
         with contextlib.suppress(VidmemError):  # the checks before the first job say what is wrong with a table or a list
             is_tried = _state_of(table) in tried.get(table, ()) or tried.get(table) == [_reader()]
             is_replaced = not _has_many_files(job) and reread.is_replaced(table)
-            differs = is_replaced or (not is_tried and _is_read_differently(job, failed_again))
+            differs = is_replaced or (not is_tried and _is_read_differently(job, tried_in_vain))
             (again if differs else settled).append(job)
     _note_tried(settled)
     if again:

@@ -34,9 +34,9 @@ def test_a_cause_of_failure_is_tried_a_few_times_and_hides_no_other():
     assert reread.sample_failures(damaged | rare, Counter(map(reread.cause_of_failure, tried.values()))) == rare
 
 
-def test_only_the_name_of_the_item_clears_it_of_an_alpha_track(tmp_path):
+def test_a_listed_id_whose_file_is_an_mp4_is_not_opened_for_an_alpha_track(tmp_path):
     names = {"plain": "a.mp4", "alpha": "a.mp4.webm", "quoted": 'a.mp4".webm', "bare": "123"}
-    rows = [clip_row({"file": name, "recording": {"file": "b.mp4"}}, clip_id=key, fps=8.0) for key, name in names.items()]
+    rows = [clip_row({"file": "123", "recording": {"file": name}}, clip_id=key, fps=8.0) for key, name in names.items()]
     save_table(tmp_path / "0.clips.parquet", clip_table(rows))
     assert set(reread.suspects_of(str(tmp_path / "0.clips.parquet"))) == {"alpha", "quoted", "bare"}
 

@@ -38,8 +38,10 @@ WHOLE = "whole"
 
 TRIED_PER_CAUSE = 20
 """Files of a large corpus that are tried again for each cause of failure. If all of them fail again, the others are left."""
-_NAMES_MP4 = r'^\{[^{]*"file": "[^"\\]*\.mp4"'
-"""A provenance whose own key `file` names an MP4."""
+TRIED_SUSPECTS = 1000
+"""The same for the files that a release may have misread."""
+_NAMES_MP4 = r'"file": "[^"\\]*\.mp4"'
+"""A provenance whose item or recording is an MP4. WebVid names its items without an ending."""
 
 Failures = Mapping[str, tuple[str, str]]
 """Clip id -> status and reason of its row."""

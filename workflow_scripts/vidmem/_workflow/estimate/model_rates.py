@@ -44,7 +44,7 @@ def model_rate(work: Work, known: Sequence[Rate], costs: CostModel, inversions: 
         seconds = operations / CORE_SPEED + PASS_S
         source = f"{origin}, at an assumed {CORE_SPEED / 1e9:g} GFLOP/s of a core"
     elif inversion := inversions.get(work.name):
-        seconds = inversion.evaluation_s
+        seconds = inversion.evaluation_s - PASS_S + PASS_S / inversion.passes.rows  # a batch shares the overhead of a pass
         source = f"counted from its configuration, at {inversion.speed_text()} of {inversion.machine.name}"
     else:
         seconds = costs.evaluation_s(work.name) * frames / model["frames"]

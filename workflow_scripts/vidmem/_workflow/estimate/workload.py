@@ -190,7 +190,7 @@ def _count_corpus(config: Config, name: str) -> Corpus:
             return listed
         reason = listed.reason
     expected = config["estimate"]["clips"].get(name)
-    items = _items_of_size(keys, size) if size.items or expected is not None else None
+    items = _items_of_size(keys, size) if size.items or size.origin != "unknown" else None
     return Corpus(items, expected, keys["frames"], tuple(keys["size"]), reason)
 
 
