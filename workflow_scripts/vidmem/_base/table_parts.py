@@ -40,7 +40,7 @@ class StoredParts:
 
     def rows(self, start: int, stop: int) -> pd.DataFrame:
         """The rows from `start` to before `stop`."""
-        parts = []
+        parts: list[pd.DataFrame] = []
         seen = 0
         for batch in self._batches():
             if not parts or seen + len(batch) > start:

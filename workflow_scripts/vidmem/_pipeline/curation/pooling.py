@@ -70,7 +70,7 @@ def draw_sample(references: ReferenceShards, min_information: float) -> Sample:
         seeded = [(seed_of("curation", 0, clip_id), shard, row) for row, clip_id in clips.items()]
         drawn = heapq.nsmallest(SAMPLE_CLIPS, drawn + seeded)
 
-    means = {}
+    means: dict[tuple[int, int], np.ndarray] = {}
     for shard, own in pd.DataFrame(drawn, columns=["seed", "shard", "row"]).groupby("shard"):
         clips = references.shard(shard).clips["clip_id"].iloc[own["row"]]
         means |= {(shard, row): mean for row, _, _, mean in _segments(references, shard, clips)}
@@ -106,7 +106,7 @@ def pool_block(
 
 def load_keyframes(references: ReferenceShards, segments: pd.DataFrame, dtype: type) -> list[np.ndarray]:
     """Descriptors of the keyframes of consecutive segments of a block, each [count, d], in memory."""
-    keyframes = []
+    keyframes: list[np.ndarray] = []
     for shard, own in segments.groupby(shards_and_rows(segments["node"].to_numpy())[0]):
         starts = own["first"].to_numpy()
         stops = starts + own["count"].to_numpy()
