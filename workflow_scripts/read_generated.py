@@ -2,11 +2,11 @@
 
 from pathlib import Path
 
+from vidmem._base.clip_shards import ClipShards
 from vidmem._base.identity import shard_of
 from vidmem._base.logs import LOGGER
 from vidmem._datasets.samples.listing import list_made, stray_files
 from vidmem._datasets.samples.reading import with_targets
-from vidmem._extract.clip_features import listed_clips
 from vidmem._pipeline.files import extract_shard
 from vidmem._pipeline.listed_videos import sample_videos
 from vidmem._pipeline.records import Settings
@@ -14,7 +14,9 @@ from vidmem._pipeline.settings import start_job
 
 
 def read_generated(corpus: str, model: str, spec: dict, shard: int, shards: int, output, settings=None) -> None:
-    made = with_targets(list_made(model, spec), listed_clips(corpus).set_index("clip_id"), Path(corpus).parent)
+    listed = list(list_made(model, spec))
+    targets = ClipShards.listed(corpus).rows(one.target for one in listed)
+    made = with_targets(listed, targets.set_index("clip_id"), Path(corpus).parent)
     if stray := stray_files(model, spec):
         names = ", ".join(stray[:100]) + f" and {len(stray) - 100} more" * (len(stray) > 100)
         LOGGER.warning("%d files are no clips. They are left out and not counted: %s", len(stray), names)

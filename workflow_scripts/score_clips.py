@@ -3,10 +3,11 @@
 from functools import partial
 from pathlib import Path
 
+from vidmem._base.clip_shards import ClipShards
 from vidmem._base.logs import LOGGER, start_logging
 from vidmem._base.store import load_tables, save_table
 from vidmem._calibrate.thresholds import load_in_force, thresholds_of
-from vidmem._extract.clip_features import listed_clips, listed_features
+from vidmem._extract.clip_features import listed_features
 from vidmem._metrics.motion_comparison import MotionComparison
 from vidmem._pipeline.score import best_scores, limits_of, with_target_scores
 
@@ -17,7 +18,7 @@ def score_clips(inputs, corpus: str, metrics: list[str], motion: dict, destinati
 
     thresholds_of(inputs.thresholds, corpus, metrics)  # its error names the corpus
     limits = limits_of(load_in_force(inputs.thresholds)[corpus], metrics)
-    clips = listed_clips(inputs.own_content)
+    clips = ClipShards.listed(inputs.own_content).queries()
     matches = {kind: load_tables(paths) for kind in ("content", "motion", "regions") if (paths := getattr(inputs, kind))}
     features = partial(features_of, "own"), partial(features_of, "corpus")
     comparison = MotionComparison.of(motion, inputs.background)

@@ -8,6 +8,7 @@ import pandas as pd
 import pytest
 from skimage import data
 
+from vidmem._base.clip_shards import ClipShards
 from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._compat.older_audits import without_new_doubts
 from vidmem._extract.clip_features import ClipFeatures
@@ -61,6 +62,7 @@ def run_with(**sets):
         settings={"seed": 0},
         lists=lambda kind: sets,
         clips=tables.get,
+        clip_shards=lambda name: ClipShards.of(tables[name]),
         frames=SimpleNamespace(middle_frames=middle_frames, lost=[]),
         compute_once=lambda make, key: make(),
     )

@@ -6,6 +6,7 @@ import numpy as np
 import pandas as pd
 import pytest
 
+from vidmem._base.clip_shards import ClipShards
 from vidmem._datasets.recording import Recording
 from vidmem._search.conditioned_sample import ConditionedSample
 from vidmem._search.given_frames import video_started_from
@@ -17,7 +18,8 @@ def test_only_held_out_videos_may_have_the_name(given, expected):
     splits = {"a/cat.mp4": "heldout", "a/01.mp4": "heldout", "01.mp4": "member", "dog.mp4": "member", "": "heldout"}
     clips = pd.DataFrame({"clip_id": [*splits], "split": [*splits.values()], "count": 8})
     clips["provenance"] = [json.dumps({"file": file}) for file in splits]
-    assert HeldOutNames(clips).named_by_input(json.dumps({"input": given})) == expected
+    sample = json.dumps({"input": given})
+    assert HeldOutNames(ClipShards.of(clips), [sample]).named_by_input(sample) == expected
 
 
 def test_the_video_must_begin_with_the_input():

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import threading
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cached_property
@@ -33,8 +34,9 @@ class ClipShards:
 
     def __init__(self, paths: Iterable[Path | str]) -> None:
         self.paths = [str(path) for path in paths]
-        is_corpus = any(Path(path).parent.name.startswith("corpus-") for path in self.paths)
-        self.batches = _batches(self.paths) if is_corpus else [list(range(len(self.paths)))]
+        self._is_corpus = any(Path(path).parent.name.startswith("corpus-") for path in self.paths)
+        self.batches = _batches(self.paths) if self._is_corpus else [list(range(len(self.paths)))]
+        self._lock = threading.Lock()
         self._found: dict[int, pd.DataFrame] = {}
         self._shard_of: dict[str, int | None] = {}
 
@@ -78,6 +80,15 @@ class ClipShards:
         """The rows of the held-out items, usable or not."""
         return self.where(lambda clips: clips["split"] == "heldout")
 
+    def queries(self) -> pd.DataFrame:
+        """The rows of the clips that can be searched for: all samples or controls, but only the held-out items of a corpus."""
+        return self.held_out if self._is_corpus else next(self.each())
+
+    @cached_property
+    def has_videos(self) -> bool:
+        """Whether some clip has more than one frame."""
+        return any((clips["count"] > 1).any() for clips in self.each("count"))
+
     def ids(self, splits: Sequence[str] = ()) -> Iterator[str]:
         """Yield the ids of the usable clips, from the given splits or from all."""
         for clips in self.each("clip_id", "split", "status"):
@@ -102,7 +113,8 @@ class ClipShards:
         wanted = set(clip_ids) - {""}
         if self.is_held:
             return rows_with(self._held, wanted).reset_index(drop=True)
-        self._look_up({name for name in wanted if name not in self._shard_of})
+        with self._lock:
+            self._look_up({name for name in wanted if name not in self._shard_of})
         numbers = {number for name in wanted if (number := self._shard_of[name]) is not None}
         return stacked([self._no_rows, *(rows_with(self._found[number], wanted) for number in sorted(numbers))])
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from itertools import combinations
 from typing import Any
 
@@ -55,26 +55,38 @@ def plan_controls(clips: pd.DataFrame, magnitude: pd.Series, controls: dict, mov
         Table of COLUMNS. `origin` is the clip whose content (edits, content twins) or motion (motion twins) is kept. `picture`
         is the clip that gives the content.
     """
-    films = clips[clips["count"] > 1].sort_values("clip_id")
-    movers = films[films["clip_id"].map(magnitude).fillna(0) >= moving]
-    textured = clips[clips["information"] >= PICTURE_INFORMATION].sort_values("clip_id")
-    stills = textured[textured["count"] == 1]
+    return plan_of(clips.assign(magnitude=clips["clip_id"].map(magnitude)), controls, moving, seed)
+
+
+def plan_of(clips: pd.DataFrame, controls: Mapping, moving: float, seed: int) -> pd.DataFrame:
+    """What plan_controls gives for clips with the column `magnitude`. It sorts row numbers, because a corpus may be large."""
+    ids = clips["clip_id"]
+    order = ids.argsort().to_numpy()
+
+    def rows_where(test: pd.Series) -> np.ndarray:
+        return order[test.to_numpy()[order]]
+
+    movers = rows_where((clips["count"] > 1) & (clips["magnitude"].fillna(0) >= moving))
+    is_textured = clips["information"] >= PICTURE_INFORMATION
+    textured = rows_where(is_textured)
+    stills = rows_where(is_textured & (clips["count"] == 1))
     rows = []
-    for place, clip in enumerate(_choose(movers, controls["clips"], seed, "edit")):
+    for place, clip in enumerate(clips.iloc[_choose(movers, controls["clips"], seed, "edit")].itertuples()):
         for control in (EDITS[place % 5], CONTENT_TWINS[place % 2], *([SPEEDS[place // 2 % 2]] if place % 2 else [])):
             rows.append((f"{control}-{clip.clip_id}", control, control, clip.clip_id, clip.clip_id, clip.fps))
     stream = random_stream("controls", seed, "pictures")
-    for clip in _choose(movers, controls["twins"], seed, "twin"):
-        others = textured[textured["clip_id"] != clip.clip_id]
+    twins = _choose(movers, controls["twins"], seed, "twin")
+    for row, clip in zip(twins, clips.iloc[twins].itertuples()):
+        others = textured[textured != row]
         if len(others):
-            picture = others["clip_id"].iloc[int(stream.integers(len(others)))]
+            picture = ids.iloc[others[stream.integers(len(others))]]
             rows.append((f"motion-twin-{clip.clip_id}", "motion-twin", "warp", clip.clip_id, picture, clip.fps))
     staged = [("camera", move) for move in _in_turn(CAMERA_MOVES, controls["camera"])]
     staged += _walks(controls["scenes"] // 2)
     staged += [("still", kind) for kind in _in_turn(STILLS, controls["scenes"] - controls["scenes"] // 2)]
     seen = Counter[tuple[str, str]]()
     for place, (control, variant) in enumerate(staged if len(stills) else []):
-        still = stills["clip_id"].iloc[seen[control, variant] % len(stills)]
+        still = ids.iloc[stills[seen[control, variant] % len(stills)]]
         seen[control, variant] += 1
         rows.append((f"{variant}-{place:04d}-{still}", control, variant, still, still, 10.0))
     return pd.DataFrame(rows, columns=COLUMNS).drop_duplicates("clip_id")
@@ -91,10 +103,9 @@ def _walks(count: int) -> list[tuple[str, str]]:
     return [("walker", f"{axes[place // 4 % 2][place // 2 % 2]}-{place // 4}") for place in range(count)]
 
 
-def _choose(clips: pd.DataFrame, count: int, seed: int, purpose: str) -> list:
-    """Rows of a seeded sample of at most `count` clips, as named tuples."""
-    order = random_stream("controls", seed, purpose).permutation(len(clips))[:count]
-    return list(clips.iloc[order].itertuples())
+def _choose(rows: np.ndarray, count: int, seed: int, purpose: str) -> np.ndarray:
+    """A seeded sample of at most `count` row numbers."""
+    return rows[random_stream("controls", seed, purpose).permutation(len(rows))[:count]]
 
 
 def render_control(row: Any, source: np.ndarray, flows_of: Callable[[str], np.ndarray], frames: int, seed: int) -> np.ndarray:

@@ -9,16 +9,19 @@ from functools import partial
 import numpy as np
 import pandas as pd
 
+from .._base.clip_shards import ClipShards
 from .._base.clip_table import choose_negatives, clip_row, usable
 from .._base.identity import shard_of
 from .._base.seeding import random_stream
+from .._base.shards import load_shards
+from .._base.store import load_tables, stacked
 from .._datasets.clip_frames import Frames
 from .._datasets.recording import Recording
-from .._extract.clip_features import ClipFeatures, listed_clips, listed_features, mean_magnitudes
+from .._extract.clip_features import ClipFeatures, listed_features, same_provenance
 from .._metrics.background import GRID
 from .._video.information import frame_information
 from ..errors import ClipError
-from .control_plan import CONTROL_COLUMNS, PICTURE_INFORMATION, control_clips, plan_controls
+from .control_plan import CONTROL_COLUMNS, PICTURE_INFORMATION, control_clips, plan_controls, plan_of
 from .controls import REGION_CONTROLS
 from .negatives import narrowed
 
@@ -41,13 +44,13 @@ def controls_of(
         part: number of the shard, and number of shards.
         whole: flow.grid and motion.k for a corpus of whole videos; nothing for windows.
     """
-    clips = usable(listed_clips(flows))
-    clips = clips[clips["source"].isin(controls.get("sources") or clips["source"])]
+    shards = ClipShards.listed(flows)
     if whole:
         # Room for k frame pairs at double speed, and no more, because every frame of a control is embedded.
         length = min(corpus["frames"], max(8, 2 * whole["k"] + 2))
-        return _of_excerpts(clips, flows, name, length, controls, whole["grid"], seed, part)
-    plan = plan_controls(clips, mean_magnitudes(flows), dict(controls), controls["moving"], seed)
+        return _of_excerpts(shards, flows, name, length, controls, whole["grid"], seed, part)
+    clips = stacked(list(_with_magnitudes(shards, flows, controls)))
+    plan = plan_of(clips, controls, controls["moving"], seed)
     if copied_parts:
         from .region_controls import plan_part_copies
 
@@ -58,18 +61,41 @@ def controls_of(
     return control_clips(plan, name, partial(stored.of, real), moving.of, corpus["frames"], seed)
 
 
+def _candidates(shards: ClipShards, controls: Mapping, *columns: str) -> Iterator[pd.DataFrame]:
+    """The ids and some columns of the clips that controls may be made of, in parts."""
+    for clips in map(usable, shards.each("clip_id", "status", "source", *columns)):
+        chosen = clips[clips["source"].isin(controls["sources"])] if controls.get("sources") else clips
+        yield chosen[["clip_id", *columns]]
+
+
+def _with_magnitudes(shards: ClipShards, flows: str, controls: Mapping) -> Iterator[pd.DataFrame]:
+    """What the plan needs to know of each window, in parts."""
+    row_tables = load_shards(flows)["pairs"]
+    estimators: set[str] = set()
+    for batch, clips in zip(shards.batches, _candidates(shards, controls, "split", "count", "fps", "information")):
+        rows = load_tables([row_tables[number] for number in batch], ["clip_id", "magnitude", "computed_by"])
+        estimators.update(rows["computed_by"].unique())
+        yield clips.assign(magnitude=clips["clip_id"].map(rows.groupby("clip_id")["magnitude"].mean()))
+    same_provenance(estimators, flows)
+
+
 def _of_shard(clips: pd.DataFrame, part: tuple[int, int]) -> pd.DataFrame:
     return clips[np.array([shard_of(clip_id, part[1]) == part[0] for clip_id in clips["clip_id"]], bool)]
 
 
 def _of_excerpts(
-    clips: pd.DataFrame, listed: str, name: str, frames: int, controls: Mapping, grid: int, seed: int, part: tuple[int, int]
+    shards: ClipShards, listed: str, name: str, frames: int, controls: Mapping, grid: int, seed: int, part: tuple[int, int]
 ) -> Iterator[tuple[dict, np.ndarray]]:
     """Controls of so many frames of whole videos, and then their origins."""
-    clips = clips.set_index("clip_id", drop=False)
+
+    def ids(are_videos: bool) -> Iterator[str]:
+        for clips in _candidates(shards, controls, "fps"):
+            yield from clips.loc[(clips["fps"] > 0) == are_videos, "clip_id"].tolist()
+
     most = max(controls["clips"], controls["twins"])
-    drawn = choose_negatives(list(clips.index[clips["fps"] > 0]), max(most, controls.get("candidates", 0)), seed)
-    images = choose_negatives(list(clips.index[clips["fps"] == 0]), MAX_IMAGES, seed)
+    drawn = choose_negatives(ids(are_videos=True), max(most, controls.get("candidates", 0)), seed)
+    images = choose_negatives(ids(are_videos=False), MAX_IMAGES, seed)
+    clips = shards.rows([*drawn, *images]).set_index("clip_id", drop=False)
     found = ((one, Recording.of_provenance(clips.at[one, "provenance"])) for one in (*drawn, *images))
     videos = {clip_id: video for clip_id, video in found if video}
     starts = {

@@ -10,7 +10,7 @@ from typing import NamedTuple
 import numpy as np
 import pandas as pd
 
-from .._base.clip_table import usable
+from .._base.clip_shards import ClipShards
 from .._base.logs import LOGGER
 from .._base.seeding import random_stream, seed_of
 from .._extract.clip_features import ClipFeatures, motion_features
@@ -32,11 +32,9 @@ _ALIGNED = 64
 """The same for a metric that aligns segments, which compares one pair at a time."""
 
 
-def sample_clips(clips: pd.DataFrame, seed: int) -> list[str]:
+def sample_clips(clips: pd.DataFrame | ClipShards, seed: int) -> list[str]:
     """Clip ids of at most CLIPS usable clips of a corpus, sorted."""
-    ids = sorted(usable(clips)["clip_id"])
-    order = random_stream("validation", seed).permutation(len(ids))[:CLIPS]
-    return sorted(ids[place] for place in order)
+    return sorted(ClipShards.of(clips).sample(CLIPS, random_stream("validation", seed)))
 
 
 def pair_scores(

@@ -45,10 +45,10 @@ def unseen_clips(run: Results, corpus: str) -> Unseen:
 
 def _unseen_clips(run: Results, corpus: str) -> Unseen:
     name = f"corpus-{corpus}"
-    clips = run.clips(name)
+    clips = run.clip_shards(name)
     scores = run.scores(name)
     calibration = run.scores(f"calibration-{corpus}")
-    held_out = clips[clips["split"] == "heldout"]
+    held_out = clips.held_out
     held_out_scores = scores[scores["clip_id"].isin(held_out["clip_id"])]
 
     if run.files(f"verified/{name}/*.parquet"):
@@ -67,7 +67,7 @@ def _unseen_clips(run: Results, corpus: str) -> Unseen:
         return Unseen("heldout", remaining, scores, leaks)
 
     training_scores = left_out_scores(calibration, run.thresholds(corpus), duplicate_score)
-    return Unseen("training", clips[clips["clip_id"].isin(training_scores["clip_id"])], training_scores, leaks)
+    return Unseen("training", clips.rows(training_scores["clip_id"]), training_scores, leaks)
 
 
 def _verified_leaks(scores: pd.DataFrame, tests: pd.DataFrame) -> pd.DataFrame:

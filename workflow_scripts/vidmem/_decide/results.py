@@ -27,7 +27,7 @@ from .._search.scores import COLUMNS as SCORE_COLUMNS
 from .._sources.table import Sources, versions_in
 from .._verify.grades import UNTESTED_ROW, verification_table
 from ..errors import VidmemError
-from .review import decided_pairs, with_decisions
+from .review import decided_pairs, reviewed_clips, with_decisions
 
 _Value = TypeVar("_Value")
 _USER_TEXTS = [
@@ -67,6 +67,10 @@ class Results:
     def corpora(self) -> list[str]:
         """Names of the corpora that models are audited against, sorted."""
         return sorted({about["corpus"] for about in self.models.values()})
+
+    def models_on(self, corpus: str) -> list[str]:
+        """Names of the models that are audited against a corpus."""
+        return [name for name, about in self.models.items() if about["corpus"] == corpus]
 
     @property
     def kinds(self) -> list[str]:
@@ -136,7 +140,8 @@ class Results:
             return {}
         if (path, model) not in self._decisions:
             samples = self.clips(f"generated-{model}")
-            training = self.clips(f"corpus-{self.models[model]['corpus']}")
+            corpus = f"corpus-{self.models[model]['corpus']}"
+            training = self.read_once(lambda: reviewed_clips(path, self.clip_shards(corpus)), ("reviewed", path, corpus))
             self._decisions[path, model] = decided_pairs(path, samples, training)
         return self._decisions[path, model]
 

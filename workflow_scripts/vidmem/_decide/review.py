@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pandas as pd
 
+from .._base.clip_shards import ClipShards
 from .._base.identity import hash_text
 from .._datasets.recording import Recording
 from .._verify.grades import COPY, dismisses
@@ -61,6 +62,16 @@ def decided_pairs(path: Path | str | None, clips: pd.DataFrame, others: pd.DataF
             for clip, other in product(clip_ids.get(content, ()), other_ids.get(other_content, ())):
                 decided[kind, clip, other] = decision
     return decided
+
+
+def reviewed_clips(path: Path | str | None, clips: ClipShards) -> pd.DataFrame:
+    """The rows of a set whose contents the decisions of a file name."""
+    contents = {content for _, *pair, _ in listed_decisions(path) for content in pair}
+    names: list[str] = []
+    for part in clips.each("clip_id", "count", "pixels", "provenance") if contents else ():
+        ids = _ids_by_content(part)
+        names += (name for content in contents & ids.keys() for name in ids[content])
+    return clips.rows(names)
 
 
 def _ids_by_content(clips: pd.DataFrame) -> dict[str, list[str]]:

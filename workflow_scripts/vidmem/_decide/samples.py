@@ -31,12 +31,14 @@ class Searched:
     """What the search and the verifier found for some samples, by one kind of memorization.
 
     Attributes:
-        samples, sources: clip tables of the samples and of the training data.
+        samples: their clip table.
+        sources: that of the training data. A metric that aligns needs the rows of its matches, and the others need none.
         matches: the best sources of each sample; see _search.matches.COLUMNS.
         segments: where whole videos match by content; None for windows, and for motion.
         verification: the verifier's table; see _verify/grades.py.
         with_targets: matches of samples with the training items whose captions prompted them.
         window: the length of a match in frames, for a metric that does not find the ends of its matches.
+        has_videos: whether the training data has any; None if `sources` shows that.
     """
 
     kind: str
@@ -49,6 +51,7 @@ class Searched:
     verification: pd.DataFrame = field(default_factory=verification_table)
     with_targets: pd.DataFrame | None = None
     window: int = 1
+    has_videos: bool | None = None
 
 
 Opinion = Callable[[str, str], Mapping[str, Any]]
@@ -62,7 +65,9 @@ def sample_findings(searched: Searched, opinion: Opinion = lambda *_: {}) -> pd.
     segments = _judged_segments(searched, kept, tests, opinion)
     matches = searched.matches[searched.matches["metric"] == searched.metric]
     how_found = matches.drop_duplicates("query").set_index("query")[["preset", "search", "natural"]].to_dict("index")
-    has_videos = "count" not in searched.sources or (searched.sources["count"] > 1).any()
+    has_videos = searched.has_videos
+    if has_videos is None:
+        has_videos = "count" not in searched.sources or (searched.sources["count"] > 1).any()
     rows: list[Segment] = []
     for sample, is_read in zip(searched.samples.to_dict("records"), is_usable(searched.samples)):
         name = sample["clip_id"]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import heapq
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from pathlib import Path
@@ -10,7 +11,6 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from .._base.clip_table import usable
 from .._base.identity import hash_text
 from .._base.logs import LOGGER
 from .._base.machine.devices import Device, torch_device
@@ -96,7 +96,7 @@ class Inquiry:
         own, other = Path(config["collection"]), Path(config["unseen"] or "")
         told = model.prompted and all(item.caption for path in (own, other) if path != Path() for item in listed_clips(path))
         if told and not config["unseen"]:
-            told = bool((pictures.clips["caption"] != "").all())
+            told = all((clips["caption"] != "").all() for shards in pictures.sets.values() for clips in shards.each("caption"))
         measured = self._measures(place, name, about, model)
         unseen = _targets(own_clips(other, settings)) if config["unseen"] else _drawn(pictures, "heldout", UNSEEN)
         return (
@@ -123,13 +123,10 @@ def _targets(read: Iterable[tuple[Mapping[str, Any], np.ndarray]]) -> Iterator[T
 
 def _drawn(pictures: Frames, split: str, most: int) -> Iterator[Target]:
     """Clips of a split of a corpus, chosen by their ids."""
-    clips = usable(pictures.clips)
-    clips = clips[clips["split"] == split]
-    order = clips["clip_id"].map(lambda clip_id: seed_of("collection", clip_id))
-    chosen = clips.assign(order=order).sort_values("order").head(most)
-    captions = dict(zip(chosen["clip_id"], chosen["caption"]))
-    sets = [(name, rows["clip_id"].tolist()) for name, rows in chosen.groupby("set")]
-    return (Target(one, frames, captions[one]) for name, ids in sets for one, frames in pictures.each(name, ids))
+    ((name, shards),) = pictures.sets.items()
+    ids = heapq.nsmallest(most, shards.ids([split]), key=lambda clip_id: seed_of("collection", clip_id))
+    captions = shards.rows(ids).set_index("clip_id")["caption"]
+    return (Target(one, frames, captions[one]) for one, frames in pictures.each(name, ids))
 
 
 def _set_of(rows: pd.DataFrame) -> ClipSet:

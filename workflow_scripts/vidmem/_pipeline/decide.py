@@ -14,7 +14,7 @@ from .._decide.real_items import real_findings
 from .._decide.results import Results
 from .._decide.samples import Opinion, Searched, sample_findings
 from .._decide.table import FROM_HELD_OUT, FROM_TRAINING, counted_rows, findings_from, pairs_of_scores, with_all_columns
-from .._metrics.registry import CONTINUATION, KINDS, OWN, REGIONS
+from .._metrics.registry import CONTINUATION, KINDS, OWN, REGIONS, aligning_metrics
 from .._verify.grades import SAMPLE, verification_table
 from .records import Matches
 
@@ -45,6 +45,17 @@ def findings_of(run: Results, name: str) -> pd.DataFrame:
     return of_set.reset_index(drop=True)
 
 
+def matched_clips(run: Results, corpus: str) -> pd.DataFrame:
+    """The rows of a corpus that the findings on any of its models name."""
+
+    def look_up() -> pd.DataFrame:
+        findings = stacked([findings_of(run, f"generated-{model}") for model in run.models_on(corpus)])
+        names = {*findings["source"], *findings["template_source"], *" ".join(findings["duplicates"]).split()}
+        return run.clip_shards(f"corpus-{corpus}").rows(names)
+
+    return run.read_once(look_up, ("matched clips", corpus))
+
+
 def _decide_set(run: Results, name: str) -> pd.DataFrame:
     if name.startswith("corpus-"):
         return real_findings(run, name.removeprefix("corpus-"))
@@ -72,8 +83,7 @@ def _model_findings(run: Results, model: str, real: pd.DataFrame | None) -> pd.D
         of_regions = scores[scores["metric"] == run.settings[REGIONS]["metric"]]
         tables.append(findings_from(pairs_of_scores(of_regions, REGIONS).assign(role=SAMPLE)))
 
-    real_clips = run.clips(f"corpus-{corpus}")
-    held_out = real_clips.loc[real_clips["split"] == "heldout", "clip_id"]
+    held_out = run.clip_shards(f"corpus-{corpus}").held_out["clip_id"]
     metrics = {kind: run.settings[kind]["metric"] for kind in run.kinds}
     findings = with_given_frames(stacked(tables), scores, held_out, metrics)
     if real is None or not _has_sources(run, corpus):
@@ -93,13 +103,25 @@ def _searched(run: Results, model: str, kind: str, scores: pd.DataFrame) -> Sear
         metric=metric,
         threshold=run.thresholds(corpus)[metric],
         samples=run.clips(name),
-        sources=run.clips(f"corpus-{corpus}"),
-        matches=run.parts(f"matches/{name}/*.{kind}.parquet"),
+        sources=_aligned_clips(run, corpus, kind),
+        has_videos=run.clip_shards(f"corpus-{corpus}").has_videos,
+        matches=run.parts_once(f"matches/{name}/*.{kind}.parquet"),
         segments=run.parts(f"segments/{name}/*.parquet") if has_segments else None,
         verification=run.verification(name) if kind == "content" else verification_table(),
         with_targets=scores.rename(columns={"clip_id": "query", "match": "reference", "value": "score"}),
         window=run.settings["motion"]["k"] if kind == "motion" else 1,
     )
+
+
+def _aligned_clips(run: Results, corpus: str, kind: str) -> pd.DataFrame:
+    """The rows of a corpus that any model matches by an aligning metric. They are looked up in one pass for all models."""
+    metric = run.settings[kind]["metric"]
+    names: set[str] = set()
+    for model in run.models_on(corpus) if metric in aligning_metrics() else ():
+        if run.files(pattern := f"matches/generated-{model}/*.{kind}.parquet"):
+            matches = run.parts_once(pattern)
+            names.update(matches.loc[matches["metric"] == metric, "reference"])
+    return run.clip_shards(f"corpus-{corpus}").rows(names)
 
 
 def _opinion(run: Results, model: str, kind: str) -> Opinion:

@@ -47,7 +47,7 @@ def _groups_in_corpus(run: Results, corpus_name: str, names: Iterable[str]) -> d
     references = ReferenceShards.listed(run.lists("content")[set_name], "content")
     corpus = Corpus({"content": references}, partial(run.frames.recordings, set_name))
     known: dict[str, Versions] = {}
-    for model in (model for model, about in run.models.items() if about["corpus"] == corpus_name):
+    for model in run.models_on(corpus_name):
         known |= run.matched_sources(model).versions
     corpus.versions.prepare({*names} - known.keys())  # those that only match by motion
     versions = {name: known.get(name) or corpus.versions.of(name) for name in names}
@@ -69,8 +69,7 @@ def _kept_files(run: Results, corpus_name: str, corpus: Corpus, names: Iterable[
     section = run.settings["corpora"][corpus_name]
     settings = Settings(size=tuple(section["size"]))
     pairs = _pairs_around(corpus, names, settings)
-    clips = run.clips(f"corpus-{corpus_name}")
-    paired = clips[clips["clip_id"].isin({*pairs["query"], *pairs["other"]})]
+    paired = run.clip_shards(f"corpus-{corpus_name}").rows({*pairs["query"], *pairs["other"]})
     if paired.empty:
         return {}
     paired, footage = _with_image_files(paired, section, corpus.footage)

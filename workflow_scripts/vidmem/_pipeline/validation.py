@@ -6,6 +6,7 @@ from collections.abc import Mapping
 
 import pandas as pd
 
+from .._base.clip_shards import ClipShards
 from .._calibrate.control_sets import apart
 from .._calibrate.validation import RegionPairs, pair_scores, sample_clips
 from .._extract.clip_features import ClipFeatures, listed_clips, listed_features
@@ -27,7 +28,7 @@ def validation_scores(
         moving: the key controls.moving.
         whole, regions_with_regions: see Settings and Corpus.
     """
-    sampled = sample_clips(listed_clips(lists["content"][0], ["clip_id", "status"]), seed)
+    sampled = sample_clips(ClipShards.listed(lists["content"][0]), seed)
     controls = listed_clips(lists["content"][1])
     chosen = {*sampled, *controls["origin"], *controls["picture"]}
 

@@ -18,7 +18,7 @@ from .._decide.checkpoints import TrainingRun, judge_checkpoints, real_similarit
 from .._decide.results import Results
 from .._decide.table import counted_rows, scored_rows
 from .._metrics.registry import KINDS
-from .._pipeline.decide import findings_of
+from .._pipeline.decide import findings_of, matched_clips
 from .._verify.grades import HELD_OUT
 from .checkpoint_answer import RunAnswer
 from .checkpoint_samples import TrainerSamples, checkpoint_samples, samples_by_run
@@ -92,7 +92,7 @@ def _answers(samples: TrainerSamples, run: Results, model: str, pooled: Mapping[
     significance = round(1 - run.interval.level, 9)
     is_named = findings["sample"].isin([*samples.table["sample"], *samples.abandoned["sample"]])
     unnamed = findings[~is_named & (findings["source"] != "")]
-    provenance = run.clips(f"corpus-{settings['corpus']}").set_index("clip_id")["provenance"]
+    provenance = matched_clips(run, settings["corpus"]).set_index("clip_id")["provenance"]
     paths = samples.weights.paths
     for name, unit, of_run in samples_by_run(samples.table):
         checkpoints = judge_checkpoints(of_run, unit, real, significance)

@@ -5,13 +5,16 @@ from __future__ import annotations
 import json
 from collections.abc import Sequence
 from contextlib import suppress
+from itertools import groupby
+from operator import itemgetter
 from pathlib import Path
 from typing import Any
 
 import pandas as pd
 
 from .._base.clip_table import is_usable
-from .._base.store import load_table, stacked
+from .._base.packed import PackedSort
+from .._base.store import load_table
 from .._datasets.folders.folder import SIDE_FILES
 from .._datasets.listing import REPEATS
 from .._video.decode import FEWER, FIRST_ONLY
@@ -39,27 +42,47 @@ def clips_to_compare(clips: pd.DataFrame) -> dict[str, int]:
     return {str(status): int(count) for status, count in counts.items()}
 
 
-def count_unusable(clips: pd.DataFrame) -> dict[str, Any]:
-    """Count the rows of a clip table that cannot be used; see `unusable` in verdict.schema.yaml. {} if there are none.
+class Unusable:
+    """Counts the rows that cannot be used, in the parts of a clip table.
 
     Reasons that differ only in their numbers, or in what was noticed besides, are one cause.
     """
-    if clips.empty or is_usable(clips).all():
-        return {}
-    lost = clips[~is_usable(clips)]
-    reasons = lost["reason"].str.partition("; ")[0]
-    causes = lost["status"] + reasons.str.replace(r"[\d.]+", "", regex=True)
-    commonest = (causes == causes.mode().iloc[0]).to_numpy()
-    # The smallest one, so that the example does not depend on the order of the shards.
-    reason, provenance, status = min(zip(reasons[commonest], lost["provenance"][commonest], lost["status"][commonest]))
-    found = {
-        "n": len(lost),
-        "of": len(clips),
-        "status": status,
-        "cause": reason[:LONGEST_CAUSE],
-        "n_cause": int(commonest.sum()),
-    }
-    return found | ({"file": file} if (file := json.loads(provenance).get("file")) else {})
+
+    def __init__(self) -> None:
+        self._n_rows = 0
+        self._n_lost = 0
+        self._causes = PackedSort()  # a list may state another reason for each of its rows
+
+    def add(self, clips: pd.DataFrame) -> None:
+        """Count a part."""
+        self._n_rows += len(clips)
+        if clips.empty or is_usable(clips).all():
+            return
+        lost = clips[~is_usable(clips)]
+        self._n_lost += len(lost)
+        reasons = lost["reason"].str.partition("; ")[0]
+        causes = lost["status"] + reasons.str.replace(r"[\d.]+", "", regex=True)
+        rows = sorted(zip(causes, reasons, lost["provenance"], lost["status"]))
+        groups = (list(group) for _, group in groupby(rows, itemgetter(0)))
+        self._causes.extend([*group[0], len(group)] for group in groups)
+
+    def key(self) -> dict[str, Any]:
+        """See `unusable` in verdict.schema.yaml; {} if all rows can be used."""
+        if not self._n_lost:
+            return {}
+        groups = (list(group) for _, group in groupby(self._causes, itemgetter(0)))
+        # The example is the smallest one, so that it does not depend on the order of the shards.
+        count, example = max(((sum(row[-1] for row in group), group[0]) for group in groups), key=itemgetter(0))
+        _, reason, provenance, status, _ = example
+        found = {"n": self._n_lost, "of": self._n_rows, "status": status, "cause": reason[:LONGEST_CAUSE], "n_cause": count}
+        return found | ({"file": file} if (file := json.loads(provenance).get("file")) else {})
+
+
+def count_unusable(clips: pd.DataFrame) -> dict[str, Any]:
+    """The key of Unusable for one table."""
+    unusable = Unusable()
+    unusable.add(clips)
+    return unusable.key()
 
 
 def unread_so_far(root: Path) -> list[str]:
@@ -78,10 +101,8 @@ def unread_so_far(root: Path) -> list[str]:
 
 
 def _count_unread(tables: Sequence[Path]) -> dict[str, Any]:
-    """As count_unusable, without skipped rows. Memory holds one shard and the failed rows."""
-    lost, total = [], 0
+    """As count_unusable, without skipped rows."""
+    unusable = Unusable()
     for table in tables:
-        clips = load_table(table, ["status", "reason", "provenance"]).query("status != 'skipped'")
-        lost.append(clips[~is_usable(clips)])
-        total += len(clips)
-    return found | {"of": total} if lost and (found := count_unusable(stacked(lost))) else {}
+        unusable.add(load_table(table, ["status", "reason", "provenance"]).query("status != 'skipped'"))
+    return unusable.key()

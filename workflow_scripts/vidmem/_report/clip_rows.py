@@ -16,8 +16,9 @@ from .._metrics.motion_comparison import verdict_filter
 from .._metrics.motion_rule import MotionRule
 from .._metrics.natural_motion import natural_windows
 from .._metrics.registry import KINDS, OWN, REGIONS
-from .._pipeline.decide import findings_of
+from .._pipeline.decide import findings_of, matched_clips
 from .clip_counts import is_clip
+from .corpus_counts import counts_of
 from .match_rows import training_file
 
 ABOUT = ["clip_id", "corpus", "source", "split", "file", "start_s", "caption", "copies", "status", "reason"]
@@ -26,24 +27,33 @@ FOUND = [
     "generated_frame", "generated_s", "view",
 ]  # fmt: skip
 COLUMNS = [*ABOUT, *(f"{kind}_{name}" for kind in KINDS for name in (*FOUND, "times")), "answer"]
+FLOWS_AT_ONCE = 5000
+"""Clips whose flow measures are in memory together."""
 
 
 def training_clips(run: Results) -> pd.DataFrame:
-    """A row for every clip of every corpus that models are compared with; see training_rows."""
+    """A row for every clip of every corpus that models are compared with; see training_rows and CorpusCounts.is_listed."""
     return pd.concat([_clips_of(run, corpus) for corpus in run.corpora], ignore_index=True)
 
 
 def _clips_of(run: Results, corpus: str) -> pd.DataFrame:
-    models, listed = [name for name, about in run.models.items() if about["corpus"] == corpus], run.clips(f"corpus-{corpus}")
-    training = listed[is_clip(listed)]
+    models = run.models_on(corpus)
     made = pd.concat([run.clips(f"generated-{name}").assign(model=name) for name in models])
     findings = stacked([findings_of(run, f"generated-{name}").assign(model=name) for name in models])
     metrics, limits = {kind: run.settings[kind]["metric"] for kind in run.kinds}, run.thresholds(corpus)
     pairs = {kind: _pairs_of_sources(findings, kind) for kind in KINDS}
+    shards = run.clip_shards(f"corpus-{corpus}")
+    if counts_of(run, corpus).is_listed:
+        training = shards.where(lambda clips: is_clip(clips) & clips["split"].isin(REFERENCE_SPLITS))
+    else:
+        training = matched_clips(run, corpus)
     unscored = training[~training["clip_id"].isin(pairs["motion"]["clip_id"])]
-    flows = run.features(f"corpus-{corpus}", "motion", unscored.loc[unscored["count"] != 1, "clip_id"])
     motion = run.settings["motion"]
-    motionless = without_motion(unscored, flows, MotionRule(motion["k"], filter=verdict_filter(motion)))
+    motionless: dict[str, str] = {}
+    for first in range(0, len(unscored), FLOWS_AT_ONCE):  # the rows are in the order of the shards
+        clips = unscored[first : first + FLOWS_AT_ONCE]
+        flows = run.features(f"corpus-{corpus}", "motion", clips.loc[clips["count"] != 1, "clip_id"])
+        motionless |= without_motion(clips, flows, MotionRule(motion["k"], filter=verdict_filter(motion)))
     rows = training_rows(training, made, pairs, {kind: limits[metrics[kind]] for kind in KINDS}, motionless)
     if run.files("verified/*"):  # programs for releases declare none
         copies = pairs["content"].loc[pairs["content"]["verified"], "clip_id"].value_counts()

@@ -51,7 +51,8 @@ class ContentResults(Results):
             return super().stored_scores(clips)
         corpus, metric = self.models[name]["corpus"] if role == "generated" else name, self.settings["content"]["metric"]
         self.in_force[corpus][metric].required(f"calibration of corpus {corpus}, metric {metric}")
-        prompts = dict(zip(self.clips(clips)["clip_id"], self.clips(clips)["prompt_id"]))
+        queries = self.clip_shards(clips).queries()
+        prompts = dict(zip(queries["clip_id"], queries["prompt_id"]))
         return top_scores(self.parts_once(f"matches/{clips}/*.content.parquet"), prompts, self.thresholds(corpus))
 
     def _negatives(self, corpus: str) -> pd.DataFrame:

@@ -3,16 +3,18 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
+import numpy as np
 import pandas as pd
 
-from .._base.clip_table import REFERENCE_SPLITS, choose_negatives, usable
-from .._base.identity import hash_text, video_of
+from .._base.clip_shards import ClipShards
+from .._base.clip_table import REFERENCE_SPLITS, choose_negatives, is_usable, usable
+from .._base.identity import video_of
 from .._base.machine.faults import raise_if_machine_fault, suppress_file_faults
 from .._base.shards import load_shards
-from .._base.store import load_table
+from .._base.store import load_table, stacked
 from .._calibrate.calibration import FLOOR
 from .._config.coverage import is_whole, why_not_whole
 from .._config.first_pass import has_first_pass, stored_estimator, stored_preset
@@ -31,12 +33,11 @@ from .._video.images import ALPHA_TRACK, COMPOSITED, SCALED
 from .._video.reels import ANIMATION
 from .._video.size_limits import TOO_LARGE
 from ..errors import VidmemError
+from .covered_videos import NAMED, CoveredVideos, partial_keys
 from .searched_part import part_key
 
 ASKED = 1000
 """Most videos of a side whose files are asked for their length, where windows were read. Larger sides give a sample."""
-NAMED = 20
-"""Most files of a side that a verdict names as compared in part or as unread, and most patterns that it names as excluded."""
 NOTED = {"animations": ANIMATION, "transparency": COMPOSITED, "levels": SCALED, "pointers": POINTER}
 NOTED |= {"alpha_tracks": ALPHA_TRACK, "size_limits": TOO_LARGE}
 """Conventions of the decoder -> what the reason of such a clip says."""
@@ -45,13 +46,17 @@ NOTED |= {"alpha_tracks": ALPHA_TRACK, "size_limits": TOO_LARGE}
 def coverage_of(run: Results, name: str) -> dict[str, Any]:
     """The key `coverage` of a model's verdict; see verdict.schema.yaml."""
     model = run.settings["models"][name]
-    real = run.clips(f"corpus-{model['corpus']}")
+    corpus = model["corpus"]
+    real = run.compute_once(lambda: _of_corpus(run, corpus), ("coverage", corpus))
     samples = run.clips(f"generated-{name}")
-    sources = [source for source in run.settings["corpora"][model["corpus"]]["sources"] if source["split"] != "heldout"]
-    coverage = _compared(run, name)
-    coverage["training"] |= _unread(real[real["split"].isin(REFERENCE_SPLITS)]) | _excluded(sources)
-    coverage["generated"] |= _unread(samples) | _excluded([model]) | unsplit_sheets(samples)
-    return coverage | part_key(run, model["corpus"])
+    if is_whole(run.settings) or model["kind"] != "files":
+        generated = _of_videos(run, f"generated-{name}", corpus).coverage()
+    else:
+        generated = _of_windows(
+            ClipShards.of(samples), lambda ids: (one.item for one in list_made(name, model) if one.item.clip_id in ids)
+        )
+    generated |= _unread([samples]) | _excluded([model]) | unsplit_sheets(samples)
+    return real | {"generated": generated} | _how_compared(run, corpus) | part_key(run, corpus)
 
 
 def _excluded(entries: Iterable[Mapping[str, Any]]) -> dict[str, list[str]]:
@@ -59,65 +64,64 @@ def _excluded(entries: Iterable[Mapping[str, Any]]) -> dict[str, list[str]]:
     return {"excluded": patterns[:NAMED]} if patterns else {}
 
 
-def _compared(run: Results, name: str) -> dict[str, Any]:
-    model = run.settings["models"][name]
-    corpus, made = f"corpus-{model['corpus']}", f"generated-{name}"
-    sides = {"training": usable(run.clips(corpus), REFERENCE_SPLITS), "generated": usable(run.clips(made))}
-    if not is_whole(run.settings):
-        items = {
-            "training": lambda ids: (item for _, item in find_items(run.settings["corpora"][model["corpus"]]["sources"], ids)),
-            "generated": lambda ids: (one.item for one in list_made(name, model) if one.item.clip_id in ids),
-        }
-        held = {"generated"} if model["kind"] != "files" else set()
-        found = {side: _of_videos(clips) if side in held else _of_windows(clips, items[side]) for side, clips in sides.items()}
-        return {"mode": "windows", **found, **({"why": why} if (why := why_not_whole(run.settings)) else {})}
-    found = {side: _of_videos(clips) for side, clips in sides.items()}
-    for side, clips in (("training", corpus), ("generated", made)):
-        if run.files(f"data/{clips}/shards-motion.json") and run.settings["corpora"][model["corpus"]]["frames"] > 1:
-            found[side] |= _without_flows(run, clips, sides[side])
-    excerpts = run.parts(f"data/{corpus}/excerpts.parquet")
-    lengths = excerpts.groupby("group")["seconds"].sum()
-    recordings = map(Recording.of_provenance, run.clips(corpus)["provenance"])
+def _of_corpus(run: Results, corpus: str) -> dict[str, Any]:
+    """The keys that take a pass over a corpus. All its models share them."""
+    shards = run.clip_shards(f"corpus-{corpus}")
+    sources = run.settings["corpora"][corpus]["sources"]
+    training = (clips[clips["split"].isin(REFERENCE_SPLITS)] for clips in shards.each("split", "reason", "provenance"))
+    absent = _unread(training) | _excluded(source for source in sources if source["split"] != "heldout")
+    if is_whole(run.settings):
+        videos = _of_videos(run, f"corpus-{corpus}", corpus, REFERENCE_SPLITS)
+        return {"training": videos.coverage() | absent, "sha256": videos.sha256()}
     return {
-        "mode": "whole", **found, **({"baseline_s": round(float(lengths.mean()), 2)} if len(lengths) else {}),
-        "sha256": hash_text(*sorted(one.fingerprint for one in recordings if one)), **_recall(run, model["corpus"]),
-        **_first_pass(run, model["corpus"]),
-    }  # fmt: skip
+        "training": _of_windows(shards, lambda ids: (item for _, item in find_items(sources, ids)), REFERENCE_SPLITS) | absent
+    }
 
 
-def _of_videos(clips: pd.DataFrame) -> dict[str, Any]:
-    """Coverage of clips that were read whole. A file that is listed with several starts, and no ends, counts once."""
-    files: dict[Any, dict] = {}
-    for clip in clips[clips["fps"] > 0].sort_values("clip_id").itertuples():
-        about, held = json.loads(clip.provenance), (clip.count > 1) * clip.count / clip.fps
-        own = about.get("seconds", {"compared": held, "present": held, "lost": 0.0, "why": ""})
-        key = (about["recording"]["file"], about["recording"]["part"]) if "recording" in about else clip.clip_id
-        if "end_s" in about:
-            key = clip.clip_id
-        if key not in files or own["present"] > files[key]["present"]:
-            files[key] = own | {"file": about.get("file") or clip.clip_id}
-    partial = [own for own in files.values() if own["why"]]
-    sums = {f"{key}_s": round(sum(own[key] for own in files.values()), 2) for key in ("compared", "present", "lost")}
-    return sums | _named(partial)
+def _how_compared(run: Results, corpus: str) -> dict[str, Any]:
+    if not is_whole(run.settings):
+        return {"mode": "windows"} | ({"why": why} if (why := why_not_whole(run.settings)) else {})
+    lengths = run.parts(f"data/corpus-{corpus}/excerpts.parquet").groupby("group")["seconds"].sum()
+    baseline = {"baseline_s": round(float(lengths.mean()), 2)} if len(lengths) else {}
+    return {"mode": "whole", **baseline, **_recall(run, corpus), **_first_pass(run, corpus)}
 
 
-def _named(partial: list[dict]) -> dict[str, Any]:
-    worst = sorted(partial, key=lambda own: (own["compared"] - own["present"], own["file"]))[:NAMED]
-    named = [
-        {"file": own["file"], "compared_s": own["compared"], "present_s": own["present"], "reason": own["why"]} for own in worst
-    ]
-    return {"n_partial": len(partial), "partial": named} if partial else {}
+def _of_videos(run: Results, name: str, corpus: str, splits: Sequence[str] = ()) -> CoveredVideos:
+    """Coverage of the clips of a set that were read whole, from the given splits or from all."""
+    shards = run.clip_shards(name)
+    has_motion = is_whole(run.settings) and run.settings["corpora"][corpus]["frames"] > 1
+    row_tables = load_shards(*run.files(f"data/{name}/shards-motion.json")).get("pairs") if has_motion else None
+    videos = CoveredVideos()
+    for batch, clips in zip(shards.batches, shards.each("clip_id", "split", "status", "count", "fps", "provenance")):
+        n_flows = _flow_counts(row_tables[number] for number in batch) if row_tables else None
+        videos.add(clips, is_usable(clips) & (clips["split"].isin(splits) if splits else True), n_flows)
+    return videos
 
 
-def _of_windows(clips: pd.DataFrame, items_of: Callable[[set[str]], Iterable[Item]]) -> dict[str, Any]:
+def _flow_counts(row_tables: Iterable[str]) -> dict[str, int]:
+    counts: dict[str, int] = {}
+    for path in row_tables:
+        counts |= load_table(path, ["clip_id"])["clip_id"].value_counts(sort=False).to_dict()
+    return counts
+
+
+def _of_windows(
+    shards: ClipShards, items_of: Callable[[set[str]], Iterable[Item]], splits: Sequence[str] = ()
+) -> dict[str, Any]:
     """Coverage of clips of which windows were read.
 
     Args:
         items_of: gives the listed items of a set of clip ids.
     """
-    clips = clips[clips["fps"] > 0]
-    videos = clips["clip_id"].map(video_of)
-    chosen = clips[videos.isin(choose_negatives(list(videos.unique()), ASKED, 0))].set_index("clip_id")
+    sampled: list[pd.DataFrame] = []
+    lengths = []
+    for part in shards.each("clip_id", "split", "status", "count", "fps", "provenance"):
+        clips = usable(part[part["fps"] > 0], splits)
+        lengths.append((clips["count"] / clips["fps"]).to_numpy())
+        candidates = stacked([*sampled, clips])
+        videos = candidates["clip_id"].map(video_of)
+        sampled = [candidates[videos.isin(choose_negatives(videos.unique(), ASKED, 0))]]
+    chosen = sampled[0].set_index("clip_id")
     files: dict[Any, list[tuple[Item, float, float]]] = {}
     with suppress_file_faults(VidmemError, OSError):  # the list or the folder is gone
         for item in items_of(set(chosen.index)) if len(chosen) else ():
@@ -126,14 +130,14 @@ def _of_windows(clips: pd.DataFrame, items_of: Callable[[set[str]], Iterable[Ite
             key = item.place if item.end_s is None else video_of(item.clip_id)
             files.setdefault(key, []).append((item, start, start + clip["count"] / clip["fps"]))
     measured = list(_measured(files.values(), chosen))
-    read = float((clips["count"] / clips["fps"]).sum())
-    if len(clips) and not measured:
+    read = float(np.concatenate(lengths).sum())
+    if len(chosen) and not measured:
         return {"compared_s": round(read, 2), "present_s": None, "lost_s": 0.0}
     known = sum(own["read"] for own in measured)
     factor = read / known if known else 1.0
     found = {f"{key}_s": round(factor * sum(own[key] for own in measured), 2) for key in ("compared", "present")}
     estimated = {"estimated": True} if factor > 1.001 else {}
-    return found | {"lost_s": 0.0} | estimated | _named([own for own in measured if own["why"]])
+    return found | {"lost_s": 0.0} | estimated | partial_keys([own for own in measured if own["why"]])
 
 
 def _measured(files: Iterable[list[tuple[Item, float, float]]], clips: pd.DataFrame) -> Iterator[dict]:
@@ -157,15 +161,6 @@ def _measured(files: Iterable[list[tuple[Item, float, float]]], clips: pd.DataFr
         why = f"it breaks off at {length:.1f} s" if present > length else ""
         read, file = sum(last - first for _, first, last in windows), json.loads(clip["provenance"]).get("file") or item.clip_id
         yield {"file": file, "compared": round(compared, 3), "present": round(present, 3), "why": why, "read": read}
-
-
-def _without_flows(run: Results, name: str, clips: pd.DataFrame) -> dict[str, int]:
-    """Videos whose file was gone or changed when their flow was due."""
-    tables = load_shards(run.file(f"data/{name}/shards-motion.json"))["pairs"]
-    pairs = pd.concat([load_table(path, ["clip_id"])["clip_id"].value_counts() for path in tables])
-    videos = zip(clips["clip_id"], map(Recording.of_provenance, clips["provenance"]))
-    lost = sum(pairs.get(clip_id, 0) < video.frames - 1 for clip_id, video in videos if video)
-    return {"n_without_motion": int(lost)} if lost else {}
 
 
 def _recall(run: Results, corpus: str) -> dict[str, Mapping]:
@@ -197,9 +192,12 @@ def _first_pass(run: Results, corpus: str) -> dict[str, Mapping]:
 def add_reading(verdict: dict[str, Any], run: Results, name: str) -> None:
     """Give the verdict on a model the key `read_as`."""
     model = run.settings["models"][name]
-    real, made = run.clips(f"corpus-{model['corpus']}"), run.clips(f"generated-{name}")
+    real = run.clip_shards(f"corpus-{model['corpus']}").each("provenance", "reason")
     sources = run.settings["corpora"][model["corpus"]]["sources"]
-    verdict["read_as"] = {"training": _marks(real, sources), "generated": _marks(made, [model])}
+    verdict["read_as"] = {
+        "training": list(run.compute_once(lambda: _marks(real, sources), ("read as", model["corpus"]))),
+        "generated": _marks([run.clips(f"generated-{name}")], [model]),
+    }
     if model["kind"] == "diffusers":
         from .._models.prompts.sample_prompts import n_changed
 
@@ -213,17 +211,25 @@ def unsplit_sheets(samples: pd.DataFrame) -> dict[str, Any]:
     return {"unsplit_sheets": {"n": len(files), "file": min(files)}} if files else {}
 
 
-def _marks(clips: pd.DataFrame, entries: Iterable[Mapping[str, Any]]) -> list[str]:
-    marked = clips.loc[clips["provenance"].str.contains('"read_as": [', regex=False), "provenance"]
-    found = {mark for provenance in marked for mark in json.loads(provenance).get("read_as", ())}
-    found |= {mark for mark, note in NOTED.items() if clips["reason"].str.contains(note, regex=False).any()}
-    return sorted(found | {"exclude" for keys in entries if keys.get("exclude")})
+def _marks(parts: Iterable[pd.DataFrame], entries: Iterable[Mapping[str, Any]]) -> list[str]:
+    found = {"exclude" for keys in entries if keys.get("exclude")}
+    for clips in parts:
+        marked = clips.loc[clips["provenance"].str.contains('"read_as": [', regex=False), "provenance"]
+        found |= {mark for provenance in marked for mark in json.loads(provenance).get("read_as", ())}
+        found |= {mark for mark, note in NOTED.items() if clips["reason"].str.contains(note, regex=False).any()}
+    return sorted(found)
 
 
-def _unread(clips: pd.DataFrame) -> dict[str, Any]:
-    rows = clips[clips["reason"].str.startswith(UNREAD)]
-    files = sorted((json.loads(provenance).get("file", ""), why) for provenance, why in zip(rows["provenance"], rows["reason"]))
-    named = [{"file": file, "reason": why.removeprefix(f"{UNREAD}: ")} for file, why in files[:NAMED]]
-    marks = (json.loads(provenance).get("read_as", ()) for provenance in rows["provenance"])
-    n_containers = sum(EMBEDDED_IMAGES in own or EVENT_FILES in own for own in marks)
-    return {"n_unread": len(files), "n_unread_containers": n_containers, "unread": named} if files else {}
+def _unread(parts: Iterable[pd.DataFrame]) -> dict[str, Any]:
+    files: list[tuple[str, str]] = []
+    n_unread = 0
+    n_containers = 0
+    for clips in parts:
+        rows = clips[clips["reason"].str.startswith(UNREAD)]
+        n_unread += len(rows)
+        for about, why in zip(map(json.loads, rows["provenance"]), rows["reason"]):
+            files.append((about.get("file", ""), why))
+            n_containers += not {EMBEDDED_IMAGES, EVENT_FILES}.isdisjoint(about.get("read_as", ()))
+        files = sorted(files)[:NAMED]
+    named = [{"file": file, "reason": why.removeprefix(f"{UNREAD}: ")} for file, why in files]
+    return {"n_unread": n_unread, "n_unread_containers": n_containers, "unread": named} if files else {}

@@ -14,7 +14,7 @@ from .._datasets.samples.provenance import file_of
 from .._decide.results import Results
 from .._decide.table import RARE_SCENE, is_contested
 from .._metrics.registry import KINDS
-from .._pipeline.decide import findings_of
+from .._pipeline.decide import findings_of, matched_clips
 from .._verify.grades import DECIDED, TEMPLATE, template_words
 
 COLUMNS = [
@@ -52,7 +52,7 @@ def matches_table(run: Results, kinds: Sequence[str] = KINDS) -> pd.DataFrame:
 
 def names_part(run: Results, name: str, model: Mapping[str, Any]) -> dict[str, Any]:
     """The key `names`: the file or the prompt behind each id that a gate may name; {} if there is none."""
-    made, training = run.clips(f"generated-{name}"), run.clips(f"corpus-{model['corpus']}")
+    made, training = run.clips(f"generated-{name}"), matched_clips(run, model["corpus"])
     made = made[made["prompt_id"].isin({one for own in model["replayed"].values() for one in own})]
     copied = {one for group in model["content"].get("verified", {}).get("training", ()) for one in group}
     names = {one.prompt_id: one.caption * model["prompted"] or file_of(one.provenance) for one in made[::-1].itertuples()}
@@ -67,7 +67,7 @@ def _rows(run: Results, model: str, kinds: Sequence[str]) -> Iterator[dict[str, 
     findings = findings[findings["listed"] & findings["kind"].isin(kinds)]
     findings = findings.assign(contested=is_contested(findings))
     samples = _by_id(run.clips(f"generated-{model}"), findings["sample"])
-    sources = _by_id(run.clips(f"corpus-{run.models[model]['corpus']}"), findings["source"])
+    sources = _by_id(matched_clips(run, run.models[model]["corpus"]), findings["source"])
     for pair in findings.to_dict("records"):
         sample = samples[pair["sample"]]
         row = {name: pair[name] for name in ("kind", "score", "threshold", "view", "grade", "finding", *FLAGS)}

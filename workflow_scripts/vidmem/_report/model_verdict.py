@@ -10,7 +10,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from .._base.clip_table import REFERENCE_SPLITS, is_usable, usable
+from .._base.clip_table import is_usable
 from .._base.statistics import Interval, IntervalRule
 from .._calibrate.thresholds import Threshold
 from .._config.audit import CALIBRATED, is_prompted
@@ -23,7 +23,8 @@ from .._search.scores import VerdictRule, prompt_verdicts
 from .._sources.table import Sources
 from . import verdict_keys as keys
 from .calibrated_thresholds import Calibrated
-from .clip_counts import clips_to_compare, count_unusable, is_clip
+from .clip_counts import count_unusable
+from .corpus_counts import CorpusCounts
 from .digests import digest_of_clips, samples_identity
 from .first_frame_matches import first_frame_key
 from .phrases import lost_seconds, searched_share, unread, unsplit_files
@@ -38,7 +39,8 @@ class ModelResults:
 
     Attributes:
         config: the completed configuration.
-        clips, training: clip tables of the samples and of the corpus.
+        clips, training: the clip table of the samples, and the rows of the corpus that the findings name.
+        counts: those of the whole corpus.
         findings, real_findings: the tables of findings on the samples and on the real items of the corpus.
         is_verified: whether the verifier has looked at the samples.
         scores: the model's table of scores.
@@ -56,6 +58,7 @@ class ModelResults:
     config: Mapping[str, Any]
     clips: pd.DataFrame
     training: pd.DataFrame
+    counts: CorpusCounts
     findings: pd.DataFrame
     real_findings: pd.DataFrame
     is_verified: bool
@@ -81,29 +84,19 @@ class ModelResults:
 
     @cached_property
     def training_by_id(self) -> pd.DataFrame:
-        """The clip table of the corpus, by id."""
+        """The rows of the corpus, by id."""
         return self.training.set_index("clip_id")
-
-    @cached_property
-    def training_counts(self) -> dict[str, int]:
-        """Number of training items by status; see clips_to_compare."""
-        return clips_to_compare(self.training[self.training["split"].isin(REFERENCE_SPLITS)])
 
     @cached_property
     def unusable(self) -> dict[str, dict]:
         """Items that could not be used, for each side that has any; see count_unusable."""
-        real = self.training_by_id[is_clip(self.training_by_id)]
-        sides = {
-            "training": real[real["split"].isin(REFERENCE_SPLITS)],
-            "held_out": real[real["split"] == "heldout"],
-            "generated": self.clips,
-        }
-        return {side: found for side, clips in sides.items() if (found := count_unusable(clips))}
+        sides = self.counts.unusable | {"generated": count_unusable(self.clips)}
+        return {side: found for side, found in sides.items() if found}
 
 
 def model_verdict(results: ModelResults, files: Mapping[str, Any] | None) -> dict[str, Any]:
     """The verdict on a model. `files` has the path, the commit and the hashes of a model that generated its samples here."""
-    settings, counts = results.config["models"][results.name], results.training_counts
+    settings, counts = results.config["models"][results.name], results.counts.training
     kinds = [*KINDS, *([] if results.regions is None else [REGIONS])]
     row = rows_of_table2(results.name, results.shares)[0]
     flagged = {kind: _flagged_by_score(kind, results, results.scores) for kind in kinds}
@@ -154,7 +147,9 @@ def _kind_verdict(kind: str, results: ModelResults) -> dict[str, Any]:
     verdict["n_scored"] = int(rows_of_table2(results.name, results.shares)[0][f"{kind}_scored"])
     verdict |= _rate_by_score(kind, results.name, results.shares)
     if evidence.is_verified:
-        verdict |= keys.verification_keys(evidence, found.word, results.training_by_id, int(is_usable(results.clips).sum()))
+        n_usable = int(is_usable(results.clips).sum())
+        verdict |= keys.verification_keys(evidence, found.word, results.training_by_id, n_usable)
+        verdict["verified"]["stills"] = results.counts.has_only_stills
         target_rate = results.config["calibration"]["false_positive_rate"]
         verdict |= keys.memorized_key(evidence, results.samples_by_id, results.training_by_id, target_rate)
     if results.is_verified and kind in KINDS:
@@ -172,7 +167,7 @@ def _circumstances(evidence: Evidence, results: ModelResults) -> Circumstances:
     why_undefined = NO_REGIONS if evidence.kind == REGIONS and evidence.is_conditioned else ""
     if not row["n_ok"] and len(results.clips):
         why_undefined = f"none of its samples can be compared: {results.clips['reason'].mode().iloc[0]}"
-    missing = lacking_parts(results.training_counts, int(row["n_failed"]), int(row["n_prompts"]), rule, results.unusable)
+    missing = lacking_parts(results.counts.training, int(row["n_failed"]), int(row["n_prompts"]), rule, results.unusable)
     return Circumstances(
         why_undefined=why_undefined,
         missing="; ".join(missing),
@@ -181,7 +176,7 @@ def _circumstances(evidence: Evidence, results: ModelResults) -> Circumstances:
         doubt=results.doubt,
         margin=rule.margin if rule.enforce_margin else None,
         benchmark=_benchmark(evidence.kind, results),
-        training_noun="image" if (usable(results.training)["count"] == 1).all() else "video",
+        training_noun="image" if results.counts.has_only_stills else "video",
     )
 
 
@@ -192,7 +187,7 @@ def _benchmark(kind: str, results: ModelResults) -> Rate | None:
     if not metric.benchmark:
         return None
     false_positives, samples, corpus_size = metric.benchmark
-    if (definition["threshold"] or 0) < metric.default_threshold or len(results.training) > corpus_size:
+    if (definition["threshold"] or 0) < metric.default_threshold or results.counts.n_rows > corpus_size:
         return None
     return Rate(false_positives, samples, results.interval.share(false_positives, samples))
 

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from .._base.clip_table import REFERENCE_SPLITS, usable
 from .._decide.answers import UNDEFINED
 from .._decide.results import Results
 from .._search.motion_rivals import LARGE_CORPUS
 from .calibrated_thresholds import copies_found
+from .corpus_counts import counts_of
 from .notes import Model
 
 BENCHMARK_METRIC = "cofs"
@@ -28,6 +28,6 @@ def recall_keys(run: Results, model: Model) -> dict[str, Any]:
     if total:
         sentences[1] = f"In a self-test, the search finds {found:,} of {total:,} edited training clips."
     if metric == BENCHMARK_METRIC:
-        n_videos = (usable(run.clips(f"corpus-{corpus}"), REFERENCE_SPLITS)["count"] > 1).sum()
+        n_videos = counts_of(run, corpus).n_training_videos
         sentences.append(AMONG_MANY if n_videos >= LARGE_CORPUS else AMONG_FEW)
     return {"recall": {"found": found, "n": total}, "text": " ".join(sentences)}

@@ -41,11 +41,18 @@ def shares(run: Results, thresholds: Mapping[str, Mapping[str, Calibrated]] = Ma
 
 def _shares(run: Results, thresholds: Mapping[str, Mapping[str, Calibrated]]) -> pd.DataFrame:
     rules = {kind: VerdictRule.of(run.settings[kind]) for kind in run.kinds}
-    rows = []
+    judged = {}
+    flagged: dict[str, set[str]] = {corpus: set() for corpus in run.corpora}
     for model, about in run.models.items():
         corpus = about["corpus"]
         scores = run.reviewed(f"generated-{model}", judged_at(run.scores(f"generated-{model}"), thresholds.get(corpus, {})))
-        own = run.clips(f"generated-{model}"), scores, run.clips(f"corpus-{corpus}")
+        judged[model] = scores
+        flagged[corpus].update(scores.loc[scores["verdict"] & (scores["metric"] == rules["content"].metric), "match"])
+    references = {corpus: run.clip_shards(f"corpus-{corpus}").rows(names) for corpus, names in flagged.items()}
+    rows = []
+    for model, about in run.models.items():
+        corpus = about["corpus"]
+        own = run.clips(f"generated-{model}"), judged[model], references[corpus]
         rows += memorization_rows(model, corpus, *own, rules, run.interval)
     for corpus in run.corpora:
         real = unseen_clips(run, corpus)
@@ -69,7 +76,7 @@ def memorization_rows(
     Args:
         clips: clip table of the model.
         scores: table that score_clips writes.
-        references: clip table of the corpus.
+        references: clip table of the corpus, or its rows that are flagged by content.
         rules: kind ('content', 'motion', and 'regions' where they are looked up) -> rule of its verdict.
     """
     content, motion = rules["content"], rules["motion"]

@@ -32,8 +32,9 @@ REMEDY = "inspect them, and try another scheduler, more steps, or pixels of 0 to
 def doubts_of(run: Results) -> dict[str, str]:
     """Model -> why its clips may show nothing; '' for no doubt."""
     seed, found = run.settings["seed"], {}
-    real = {corpus: alikeness(run.features(f"corpus-{corpus}", "content"), seed) for corpus in run.corpora}
-    plain = {corpus: plain_share(run.features(f"corpus-{corpus}", "content"), seed) for corpus in run.corpora}
+    drawn = {corpus: run.features(f"corpus-{corpus}", "content", _drawn(run, f"corpus-{corpus}")) for corpus in run.corpora}
+    real = {corpus: alikeness(drawn[corpus], seed) for corpus in run.corpora}
+    plain = {corpus: plain_share(drawn[corpus], seed) for corpus in run.corpora}
     for name, about in run.models.items():
         clips, corpus = f"generated-{name}", about["corpus"]
         alike = why_alike(alikeness(run.features(clips, "content"), seed), real[corpus])
@@ -119,6 +120,14 @@ def sampled(clips: pd.DataFrame, seed: int) -> list[str]:
     return [names[place] for place in random_stream("doubts", seed).permutation(len(names))[:CLIPS]]
 
 
+def _drawn(run: Results, name: str) -> list[str]:
+    """What `sampled` gives for a set of a run. The items of a corpus have no prompts."""
+    seed = run.settings["seed"]
+    if not name.startswith("corpus-"):
+        return sampled(run.clips(name), seed)
+    return run.compute_once(lambda: run.clip_shards(name).sample(CLIPS, random_stream("doubts", seed)), ("doubts", name, seed))
+
+
 def why_rough(run: Results, made: str, real: str) -> str:
     """A doubt if most clips are rougher than 99 of 100 training clips, as noise is. Both sets need FEWEST clips with frames.
 
@@ -142,7 +151,7 @@ def _excess_roughness(run: Results, made: str, real: str, fewest: int) -> str:
     """How much rougher the samples are than the training data, in words; '' if they are not, or a set has too few frames."""
     if not {made, real} <= run.lists("frames").keys():
         return ""
-    chosen = {name: sampled(run.clips(name), run.settings["seed"]) for name in (made, real)}
+    chosen = {name: _drawn(run, name) for name in (made, real)}
     if min(map(len, chosen.values())) < fewest:
         return ""
     shapes = [run.frames.middle_frames(name, clips[:1])[0].shape for name, clips in chosen.items()]
@@ -158,8 +167,7 @@ def _excess_roughness(run: Results, made: str, real: str, fewest: int) -> str:
 
 def _roughness_of_clips(run: Results, name: str, clip_ids: list[str], size: tuple[int, int]) -> list[float]:
     """The roughness of the middle frames of some clips of a set. Under --follow, each content is measured only once."""
-    clips = run.clips(name)
-    clips = clips[clips["clip_id"].isin(clip_ids)]
+    clips = run.clip_shards(name).rows(clip_ids)
     contents = list(zip(clips["clip_id"], clips["pixels"], clips["provenance"]))
     known: dict[tuple, float] = run.compute_once(dict, ("roughness", name, size))
     missing = [content for content in contents if content not in known]

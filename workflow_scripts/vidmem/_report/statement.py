@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from types import MappingProxyType
@@ -20,6 +21,7 @@ from .._metrics.registry import KINDS
 from .calibrated_thresholds import copies_found
 from .checkpoint_answer import NOT_MEASURED
 from .checkpoints import checkpoints_table
+from .corpus_counts import counts_of
 from .notes import Model
 from .phrases import THREE_WORDS, THREE_WORDS_INTRODUCTION, match_sentence, part_of, part_warning, things
 from .rate_tables import shares
@@ -50,8 +52,7 @@ def save_verdict(run: Results, verdict_path: Path | str, statement_path: Path | 
 
 def asked_with(run: Results, shares: pd.DataFrame) -> dict[str, list[str]]:
     """Model -> what its prompts describe, and how often training saw its clips, in sentences. `shares` is table 2."""
-    training = {name: run.clips(f"corpus-{name}") for name in run.corpora}
-    seen = {name: repeated(clips[clips["split"].isin(REFERENCE_SPLITS)]) for name, clips in training.items()}
+    seen = {name: duplication_words(counts_of(run, name).copies) for name in run.corpora}
     # The captions of supplied samples are not looked up in the corpus, so without targets nothing is known of them.
     unknown = {name for name, own in run.settings.get("models", {}).items()
                if own.get("kind") == "files" and run.clips(f"generated-{name}")["target"].eq("").all()}  # fmt: skip
@@ -237,11 +238,16 @@ def repeated(training: pd.DataFrame) -> list[str]:
     Args:
         training: table of training_rows.
     """
-    most = int(training["copies"].max()) if len(training) else 0
+    return duplication_words(Counter(training["copies"] if len(training) else ()))
+
+
+def duplication_words(copies: Counter[int]) -> list[str]:
+    """What `repeated` says, from the number of training items by their copies."""
+    most = int(max(copies, default=0))
     if most < 2:
         return []
-    often = int((training["copies"] > 1).sum())
+    often = sum(count for times, count in copies.items() if times > 1)
     return [
-        f"{often} of {len(training)} training items were duplicated in training, up to {most} times. "
+        f"{often} of {copies.total()} training items were duplicated in training, up to {most} times. "
         "Duplication promotes memorization, so these rates do not apply to items that occur once."
     ]

@@ -12,7 +12,6 @@ import pandas as pd
 from .. import __version__
 from .._base.code_location import code_commit
 from .._base.identity import hash_text
-from .._base.store import stacked
 from .._compat.formats import KNOWN
 from .._config.audit import CALIBRATED
 from .._config.schema import read_yaml
@@ -20,13 +19,14 @@ from .._datasets.trainers.sample_names import names_setting
 from .._decide.results import Results
 from .._decide.review import listed_decisions
 from .._metrics.registry import KINDS, REGIONS
-from .._pipeline.decide import findings_of
+from .._pipeline.decide import findings_of, matched_clips
 from .._weights.pinned import weights_in
 from ..errors import VidmemError
 from .calibrated_thresholds import calibrated_thresholds
 from .checkpoints import add_checkpoints
+from .corpus_counts import counts_of
 from .coverage import add_reading, coverage_of
-from .digests import corpus_identity, digest_of_corpora
+from .digests import CorpusDigests
 from .match_rows import names_part
 from .model_verdict import ModelResults, model_verdict
 from .motion_recall import recall_keys
@@ -41,10 +41,10 @@ from .verdict_keys import reviewed_key
 def verdict_of(run: Results) -> dict:
     """The verdict of a run, whose settings are its whole configuration."""
     scores = [run.scores(f"generated-{name}") for name in run.models]
-    training = stacked([run.clips(f"corpus-{corpus}") for corpus in run.corpora])
+    digests = CorpusDigests(clips for corpus in run.corpora for clips in run.clip_shards(f"corpus-{corpus}").each())
     not_done = run.parts("detection/tables/not_done.parquet")
-    verdict = with_provenance(models_of(run), run.settings, scores, training, not_done)
-    verdict["provenance"]["corpus"] = corpus_identity(training, run.settings)
+    verdict = with_provenance(models_of(run), run.settings, scores, digests.sha256, not_done)
+    verdict["provenance"]["corpus"] = digests.identity(run.settings)
     return verdict
 
 
@@ -57,6 +57,7 @@ def models_of(run: Results) -> dict[str, dict]:
     files = {Path(path).stem: json.loads(Path(path).read_text(encoding="utf-8")) for path in run.files("models/*.json")}
     doubts, shared = doubts_of(run), shared_matches(run)
     n_decisions = len(listed_decisions(run.settings["labels"]["file"]))
+    named = {corpus: _named_clips(run, corpus) for corpus in run.corpora}
     models = {}
     for name, about in run.models.items():
         samples, corpus = f"generated-{name}", about["corpus"]
@@ -64,7 +65,8 @@ def models_of(run: Results) -> dict[str, dict]:
             name=name,
             config=run.settings,
             clips=run.clips(samples),
-            training=run.clips(f"corpus-{corpus}"),
+            training=named[corpus],
+            counts=counts_of(run, corpus),
             findings=findings_of(run, samples),
             real_findings=findings_of(run, f"corpus-{corpus}"),
             is_verified=bool(run.files(f"verified/{samples}/*.parquet")),
@@ -92,6 +94,15 @@ def models_of(run: Results) -> dict[str, dict]:
     return models
 
 
+def _named_clips(run: Results, corpus: str) -> pd.DataFrame:
+    """The rows of a corpus that a verdict may name: the matches of samples, and the real items that are copies."""
+    real = findings_of(run, f"corpus-{corpus}")
+    copies = real[real["verified"]]
+    return run.clip_shards(f"corpus-{corpus}").rows(
+        {*matched_clips(run, corpus)["clip_id"], *copies["sample"], *copies["source"]}
+    )
+
+
 def shared_key(several: int, matching: int) -> dict[str, Any]:
     """How many samples match several training items at once, where most matching samples do; else {}."""
     return {"shared": {"n": several, "of": matching}} if 2 * several > matching else {}
@@ -114,10 +125,10 @@ def with_provenance(
     models: Mapping[str, dict],
     config: Mapping[str, Any],
     scores: Iterable[pd.DataFrame],
-    training: pd.DataFrame,
+    corpus_sha256: str,
     not_done: pd.DataFrame,
 ) -> dict:
-    """The whole verdict, from those on its models. `training` is the clip table of all corpora."""
+    """The whole verdict, from those on its models."""
     level = config["interval"]["level"]
     computed_by = sorted({preset for table in scores for preset in table["preset"]} - {""})
     for model in models.values():
@@ -137,7 +148,7 @@ def with_provenance(
             "commit": code_commit(Path(__file__).parent),
             "seed": config["seed"],
             "config_sha256": hash_text(json.dumps(config, sort_keys=True)),
-            "corpus_sha256": digest_of_corpora(training),
+            "corpus_sha256": corpus_sha256,
             "computed_by": computed_by,
             "weights": weights_in(computed_by),
         },

@@ -7,7 +7,6 @@ from typing import Any
 
 import pandas as pd
 
-from .._base.clip_table import usable
 from .._base.text import sentence
 from .._datasets.samples.provenance import file_of
 from .._datasets.source_names import ways_in_words
@@ -116,7 +115,6 @@ def _verified(evidence: Evidence, training: pd.DataFrame, n_usable: int) -> dict
         "of": counts.samples,
         "high": number(counts.bound(evidence.interval.level)),
         "training": evidence.copied_items,
-        "stills": bool((usable(training)["count"] == 1).all()),
         "n_worth_a_look": int((samples["grade"] == LOOK).sum()),
         "held_out": {"n": counts.held_out_copies, "of": counts.held_out, "pairs": pairs},
     }

@@ -20,7 +20,8 @@ def versions_table(run: Results) -> pd.DataFrame:
         versions = run.matched_sources(model).versions
         repeated = [name for name, group in versions.items() if len(group.tested) > 1 or group.overlaps]
         pairs = findings[findings["memorized"] & findings["listed"] & findings["source"].isin(repeated)]
-        provenance = run.clips(f"corpus-{about['corpus']}").set_index("clip_id")["provenance"]
+        named = {name for source in set(pairs["source"]) for name in versions[source].with_overlaps}
+        provenance = run.clip_shards(f"corpus-{about['corpus']}").rows(named).set_index("clip_id")["provenance"]
         for first, of_group in pairs.groupby(pairs["source"].map({name: versions[name].tested[0] for name in pairs["source"]})):
             best = of_group.loc[of_group["score"].idxmax()]
             group = versions[first]

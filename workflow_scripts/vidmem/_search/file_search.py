@@ -7,9 +7,7 @@ from dataclasses import dataclass, field, replace
 
 import pandas as pd
 
-from .._base.clip_table import usable
-from .._base.shards import load_shards
-from .._base.store import load_table
+from .._base.clip_shards import ClipShards
 from .._extract.clip_features import ClipFeatures, listed_features
 from .._metrics.motion_comparison import MotionComparison
 from .._metrics.registry import Metric
@@ -99,7 +97,6 @@ def open_references(lists: Mapping[str, str], kinds: Mapping[str, str], splits: 
     """
     found: dict[str, ReferenceShards] = {}
     for kind, features in kinds.items():
-        tables = (load_table(path, ["clip_id", "split", "status"]) for path in load_shards(lists[kind])["clips"])
-        names = [name for table in tables for name in usable(table, splits)["clip_id"]]
+        names = list(ClipShards.listed(lists[kind]).ids(splits))
         found[features] = OpenReferences(listed_features(lists[kind], features, set(names)), names)
     return found

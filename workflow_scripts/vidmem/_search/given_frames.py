@@ -53,12 +53,15 @@ def beyond_inputs(
     if not lists or (clips := usable(clips[clips["provenance"].map(is_conditioned).astype(bool)])).empty:
         return tables
     ((name, corpus),), frames = corpora.items(), Frames.listed(list(lists), dict(corpora))
-    known, caps, rows = set(usable(frames.clips[frames.clips["set"] == f"corpus-{name}"])["clip_id"]), {}, []
+    corpus_clips = frames.sets[f"corpus-{name}"]
+    caps, rows = {}, []
     pairs = stacked([table[["query", "reference", "score", "query_frame", "reference_frame"]] for table in tables])
     pairs = pairs[(pairs["score"] >= LEAST) & (pairs["query_frame"] >= 0)].sort_values("score", ascending=False, kind="stable")
     speeds = _speeds(tables[1:])
-    sources = _as_the_model_saw_them(clips, {*pairs["reference"], *clips["target"]}, frames, name, corpus)
-    held_out = HeldOutNames(frames.clips[frames.clips["set"] == f"corpus-{name}"])
+    held_out = HeldOutNames(corpus_clips, clips.loc[clips["target"] == "", "provenance"])
+    matched = usable(corpus_clips.rows({*pairs["reference"], *clips["target"]}))
+    known = {*matched["clip_id"], *usable(corpus_clips.rows(held_out.ids))["clip_id"]}
+    sources = _as_the_model_saw_them(clips, matched, corpus)
     for clip in progress(clips.itertuples(), "inputs", len(clips), "clip"):
         others = pairs[(pairs["query"] == clip.clip_id) & (pairs["reference"] != clip.target)].drop_duplicates("reference")
         needed = {*others["reference"], *{clip.target} & known}
@@ -95,16 +98,13 @@ def _speeds(segments: Sequence[pd.DataFrame]) -> dict[tuple[str, str], float]:
     return {(row.query, row.reference): row.speed for row in rows}
 
 
-def _as_the_model_saw_them(
-    samples: pd.DataFrame, clip_ids: set[str], frames: Frames, name: str, corpus: Mapping[str, Any]
-) -> dict[str, Recording]:
-    """Clips of the corpus `name` in the aspect ratio of the samples, where its own frames show another part of the source."""
+def _as_the_model_saw_them(samples: pd.DataFrame, real: pd.DataFrame, corpus: Mapping[str, Any]) -> dict[str, Recording]:
+    """Some clips of a corpus in the aspect ratio of the samples, where its own frames show another part of the source."""
     size = next((about["size"] for about in map(json.loads, samples["provenance"]) if about.get(SOURCE_FRAME)), None)
     if size is None or has_aspect_of(size, corpus["size"]):
         return {}
     scale = min(1.0, READ_SIDE / min(size))
-    real = usable(frames.clips[frames.clips["set"] == f"corpus-{name}"])
-    return sources_at(real, clip_ids, corpus, (round(scale * size[0]), round(scale * size[1])))
+    return sources_at(real, list(real["clip_id"]), corpus, (round(scale * size[0]), round(scale * size[1])))
 
 
 def _capped(table: pd.DataFrame, caps: Mapping[tuple[str, str], float]) -> pd.DataFrame:

@@ -29,10 +29,10 @@ TYPES = {
     "found_by": "str",  # in words; '' for a file that counts as a source because none is known
     "neighbours": "str",  # ids of the training items that resemble it, separated by blanks
     "is_regularization": "bool",  # the base model has often generated such an image, so it stands for no real data
-    "stated_source": "str",  # its source before versions were joined
     "version_of": "str",  # id of the first item of its group of versions; '' if these were not sought
     "is_untested": "bool",  # see Versions
     "overlaps": "str",  # for the first item of a group: the ids of its overlaps
+    "stated_source": "str",  # its source before versions were joined
 }
 """Columns of the table of sources, which has a row for each usable item of a corpus."""
 DEFAULTS = {

@@ -31,7 +31,8 @@ def read(config):
 
 
 def verdict(clips, config):
-    return {"provenance": {"corpus_sha256": digests.digest_of_corpora(clips), "corpus": digests.corpus_identity(clips, config)}}
+    found = digests.CorpusDigests([clips])
+    return {"provenance": {"corpus_sha256": found.sha256, "corpus": found.identity(config)}}
 
 
 def note(now, before):

@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 
 import pandas as pd
 
+from ..._base.clip_shards import ClipShards
 from ..._base.store import stacked
 from ..._calibrate.thresholds import Threshold
 from ..._config.audit import CALIBRATED
@@ -18,6 +19,8 @@ from ..._decide.table import LEAK, findings_from, pairs_of_scores
 from ..._metrics.registry import KINDS, REGIONS
 from ..._pipeline.decide import with_given_frames
 from ..._report.calibrated_thresholds import Calibrated, calibrated_thresholds
+from ..._report.corpus_counts import CorpusCounts
+from ..._report.digests import CorpusDigests
 from ..._report.model_verdict import ModelResults, model_verdict, rows_of_table2
 from ..._report.rate_tables import shares
 from ..._report.verdict import shared_key, with_provenance
@@ -90,6 +93,7 @@ def assemble_verdict(
             config=config,
             clips=made,
             training=of_corpus,
+            counts=CorpusCounts(ClipShards.of(of_corpus)),
             findings=with_given_frames(findings, of_model, of_corpus.loc[of_corpus["split"] == "heldout", "clip_id"], metrics),
             real_findings=_real_findings(name, shares, metrics, chance),
             is_verified=False,
@@ -102,7 +106,7 @@ def assemble_verdict(
             calibrated_shares=chance.shares if chance else None,
         )
         models[name] = model_verdict(results, fingerprints.get(name)) | shared_key(*shared.get(name, (0, 0)))
-    return with_provenance(models, config, scores, training, not_done)
+    return with_provenance(models, config, scores, CorpusDigests([training]).sha256, not_done)
 
 
 def _findings(scores: pd.DataFrame, metrics: Mapping[str, str], sets: tuple[str, str], dismissed: Dismissed) -> pd.DataFrame:

@@ -19,7 +19,7 @@ from ..._base.logs import LOGGER, progress
 from ..._base.seeding import seed_of
 from ..._base.store import ArrayWriter, load_array, save_array, save_json, save_table
 from ..._datasets.at_model_size import UNSHRUNK, leading_frames, sources_at
-from ..._datasets.clip_frames import Frames
+from ..._datasets.clip_frames import Frames, sets_of
 from ..._video.frames import fit_frames
 from ..._video.information import frame_information, why_empty
 from ..._video.resizing import has_aspect_of
@@ -63,11 +63,10 @@ def first_frames(
     Raises:
         VidmemError: a source is needed, and is gone or has changed.
     """
-    (name,) = sorted(set(corpus.clips["set"]))
-    prompts, known = (
-        prompts.copy(),
-        set(usable(corpus.clips[corpus.clips["count"] >= count] if count else corpus.clips)["clip_id"]),
-    )
+    ((name, shards),) = sets_of(corpus).items()
+    clips = usable(shards.rows(prompts["target"]))
+    known = set((clips[clips["count"] >= count] if count else clips)["clip_id"])
+    prompts = prompts.copy()
     without = (prompts["status"] == "ok") & ~prompts["target"].isin(known)
     prompts.loc[without, ["status", "reason"]] = (
         "skipped",
@@ -76,7 +75,7 @@ def first_frames(
     chosen = prompts[prompts["status"] == "ok"]
     targets, wanted = sorted(set(chosen["target"])), (size[0], size[1]) if size else UNSHRUNK
     entry = entry or getattr(corpus, "corpora", {}).get(name)
-    sources = sources_at(usable(corpus.clips), targets, entry, wanted) if entry else {}
+    sources = sources_at(clips, targets, entry, wanted) if entry else {}
     frames = {target: leading_frames(target, video, count or 1) for target, video in sources.items()}
     corpus.read(name, stored := [target for target in targets if target not in sources])
     for target in stored:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from functools import partial
 
 import numpy as np
 import pandas as pd
@@ -14,7 +15,8 @@ from ..._base.identity import shard_of
 from ..._base.logs import LOGGER
 from ..._base.machine.devices import Device, torch_device
 from ..._base.machine.number_formats import check_precision
-from ..._datasets.clip_frames import Frames
+from ..._base.store import stacked
+from ..._datasets.clip_frames import Frames, sets_of
 from ..._extract.descriptors import PRESETS, describe_frames, load_encoder
 from ...errors import VidmemError
 from ..generation.limits import check_request
@@ -79,12 +81,20 @@ def load_targets(
         VidmemError: no clip of the splits has enough frames; or a target has no caption in mode caption.
     """
     length = inversion["frames"]
-    table = usable(pictures.clips)
-    chosen = choose_targets(table[table["count"] >= length], inversion["splits"], inversion["images_each"], seed)
+    draw = partial(choose_targets, splits=inversion["splits"], each=inversion["images_each"], seed=seed)
+    drawn: list[pd.DataFrame] = []
+    n_usable = 0
+    short = 0
+    for name, of_set in sets_of(pictures).items():
+        for table in map(usable, of_set.each()):
+            n_usable += len(table)
+            short += int((table["count"] < length).sum())
+            drawn = [draw(stacked([*drawn, table[table["count"] >= length].assign(set=name)]))]
+    (chosen,) = drawn
     if not len(chosen):
-        got = f"{len(table)} usable clips, {int((table['count'] >= length).sum())} of them of {length} frames or more"
+        got = f"{n_usable} usable clips, {n_usable - short} of them of {length} frames or more"
         raise VidmemError(f"clips of the splits {inversion['splits']} with {length} frames", got, "inversion", "frames, splits")
-    if short := int((table["count"] < length).sum()):
+    if short:
         LOGGER.warning("%d clips have fewer than %d frames and are no targets", short, length)
     if inversion["mode"] == "caption" and (chosen["caption"] == "").any():
         bare = chosen[chosen["caption"] == ""]["clip_id"].iloc[0]

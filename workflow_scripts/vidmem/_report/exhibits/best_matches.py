@@ -9,8 +9,8 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ..._base.store import load_table
-from ..._datasets.clip_frames import Frames
+from ..._base.store import load_table, stacked
+from ..._datasets.clip_frames import Frames, sets_of
 from ..._datasets.samples.provenance import file_of
 from ..._video.frames import fit_frames
 from .playable_clips import side_by_side
@@ -72,18 +72,19 @@ def best_pairs(
         still: take only training clips of one frame (True) or of several (False); None for all.
         around: take the matches whose scores lie next to the threshold instead, the highest first.
     """
-    training, generated = (
-        frames.clips[frames.clips["set"] == name].set_index("clip_id") for name in (f"corpus-{corpus}", f"generated-{model}")
-    )
+    real = sets_of(frames)[f"corpus-{corpus}"]
     ranked = scores[(scores["metric"] == metric) & scores["value"].notna() & (scores["match"] != "")]
     if still is not None:
-        ranked = ranked[(ranked["match"].map(training["count"]) == 1) == still]
+        counts = real.rows(ranked["match"]).set_index("clip_id")["count"]
+        ranked = ranked[(ranked["match"].map(counts) == 1) == still]
     ranked = ranked.sort_values(["verdict", "value", "clip_id"], ascending=[False, False, True])
     ranked = ranked.drop_duplicates("match")
     if around:
         nearest = (ranked["value"] - ranked["threshold"]).abs().sort_values(kind="stable").index[:count]
         ranked = ranked[ranked.index.isin(nearest)]
     ranked = ranked.head(count)
+    training = real.rows(ranked["match"]).set_index("clip_id")
+    generated = sets_of(frames)[f"generated-{model}"].rows(ranked["clip_id"]).set_index("clip_id")
     return [
         Pair(
             model,
@@ -113,11 +114,16 @@ def load_pairs(
     around: bool = False,
 ) -> dict[str, list[Pair]]:
     """Best matches of every model. The frames of their training clips are read into `frames`."""
+    tables = dict(zip(models, map(load_table, scores), strict=True))
+    corpora = sorted({about["corpus"] for about in models.values()})
+    for corpus in corpora if still is not None else ():  # one pass finds the lengths of the matches of all models
+        table = stacked([tables[model] for model, about in models.items() if about["corpus"] == corpus])
+        sets_of(frames)[f"corpus-{corpus}"].rows(table.loc[table["metric"] == metric, "match"])
     pairs = {
-        model: best_pairs(model, load_table(path), frames, about["corpus"], metric, count, still, around)
-        for (model, about), path in zip(models.items(), scores, strict=True)
+        model: best_pairs(model, tables[model], frames, about["corpus"], metric, count, still, around)
+        for model, about in models.items()
     }
-    for corpus in sorted({about["corpus"] for about in models.values()}):
+    for corpus in corpora:
         own = [pair for model, found in pairs.items() if models[model]["corpus"] == corpus for pair in found]
         frames.read_around(f"corpus-{corpus}", [(pair.training, pair.training_frame) for pair in own])
     return pairs

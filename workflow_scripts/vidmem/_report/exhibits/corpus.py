@@ -2,33 +2,91 @@
 
 from __future__ import annotations
 
+from bisect import insort
+from collections import Counter
+from collections.abc import Iterable
+from functools import reduce
+from itertools import groupby
+from operator import itemgetter
+from typing import NamedTuple
+
+import numpy as np
 import pandas as pd
 
+from ..._base.packed import PackedSort
 from ..._base.shards import load_shards
-from ..._base.store import load_tables, stacked
+from ..._base.store import load_table, stacked
 from ..._extract.clip_features import motion_features
 from ..._metrics.motion_comparison import verdict_filter
 from ..._metrics.natural_motion import NaturalMotionFilter, natural_windows
+from ..corpus_counts import MAX_LISTED_ITEMS
 from .run import Run
+
+STATUS_KEYS = ["set", "source", "split", "status", "reason"]
+STATUS_COLUMNS = [*STATUS_KEYS, "clips", "frames", "copies", "mean_information"]
+MAX_REASONS = 50
+"""Reasons of one status that a corpus beyond MAX_LISTED_ITEMS names. Each file may have its own, with its length or name."""
+OTHER_REASONS = "other reasons"
+WINDOW_CLASSES = {"static": "static", "affine": "affine", "entropy": "entropy", "moving": ""}
+"""Column -> what natural_windows says."""
 
 
 def make(run: Run) -> None:
     """Make the tables of a run. A corpus that is only inverted has no flow."""
-    clips = {name: run.clips(name) for name in run.lists("clips")}
-    run.save_table("corpus_status", clips_by_status(stacked(list(clips.values()))))
+    columns = [*STATUS_KEYS, "clip_id", "count", "copies", "information"]
+    statuses = stacked([statuses_of(run.clip_shards(name).each(*columns)) for name in run.lists("clips")])
+    run.save_table("corpus_status", statuses.sort_values(STATUS_KEYS, ignore_index=True))
     k, rule = run.settings["motion"]["k"], verdict_filter(run.settings["motion"])
-    flows = {name: load_tables(load_shards(path)["pairs"]) for name, path in run.lists("motion").items()}
-    run.save_table("corpus_motion", pd.concat([motion_of_corpus(clips[name], own, k, rule) for name, own in flows.items()],
-                                              ignore_index=True))  # fmt: skip
+    tables = []
+    for files in map(load_shards, run.lists("motion").values()):
+        windows = Counter[tuple[str, str, str]]()
+        for clips, pairs in zip(files["clips"], files["pairs"], strict=True):
+            windows += _count_windows(load_table(clips, ["clip_id", "set", "split"]), load_table(pairs), k, rule)
+        tables.append(_window_shares(windows))
+    run.save_table("corpus_motion", pd.concat(tables, ignore_index=True))
+
+
+def statuses_of(parts: Iterable[pd.DataFrame]) -> pd.DataFrame:
+    """The rows of clips_by_status for a corpus that comes in parts. In a large one, the rarest reasons share a row."""
+    counted = PackedSort()
+    n_items = 0
+    for clips in parts:
+        n_items += len(clips)
+        counted.extend(map(list, clips_by_status(clips).itertuples(index=False)))
+    most = MAX_REASONS if n_items > MAX_LISTED_ITEMS else n_items
+    rows = []
+    for status, of_status in groupby(counted, lambda row: row[:4]):
+        commonest: list[tuple[_Sums, str]] = []
+        others = None
+        for reason, of_reason in groupby(of_status, itemgetter(4)):
+            sums = reduce(_Sums.joined, (_Sums(*row[5:]) for row in of_reason))
+            insort(commonest, (sums, reason), key=lambda entry: -entry[0].clips)
+            if len(commonest) > most:
+                rarest, _ = commonest.pop()
+                others = others.joined(rarest) if others else rarest
+        rows += [[*status, reason, *sums] for sums, reason in commonest]
+        rows += [[*status, OTHER_REASONS, *others]] if others else []
+    return pd.DataFrame(rows, columns=STATUS_COLUMNS)
+
+
+class _Sums(NamedTuple):
+    clips: int
+    frames: int
+    copies: int
+    mean_information: float
+
+    def joined(self, other: _Sums) -> _Sums:
+        clips = self.clips + other.clips
+        information = self.clips * self.mean_information + other.clips * other.mean_information
+        return _Sums(clips, self.frames + other.frames, self.copies + other.copies, information / clips)
 
 
 def clips_by_status(clips: pd.DataFrame) -> pd.DataFrame:
     """Number of listed clips by set, source, split, status and reason, with their frames, copies and mean information."""
-    keys = ["set", "source", "split", "status", "reason"]
-    grouped = clips.groupby(keys, dropna=False).agg(
+    grouped = clips.groupby(STATUS_KEYS, dropna=False).agg(
         clips=("clip_id", "size"), frames=("count", "sum"), copies=("copies", "sum"), mean_information=("information", "mean")
     )
-    return grouped.reset_index().sort_values(keys, ignore_index=True)
+    return grouped.reset_index().sort_values(STATUS_KEYS, ignore_index=True)
 
 
 def motion_of_corpus(clips: pd.DataFrame, pairs: pd.DataFrame, k: int, rule: NaturalMotionFilter) -> pd.DataFrame:
@@ -39,15 +97,30 @@ def motion_of_corpus(clips: pd.DataFrame, pairs: pd.DataFrame, k: int, rule: Nat
         pairs: flow table of that corpus.
         k: number of frame pairs of a window.
     """
-    about = clips.set_index("clip_id")
+    return _window_shares(_count_windows(clips, pairs.sort_values("clip_id", kind="stable"), k, rule))
+
+
+def _count_windows(
+    clips: pd.DataFrame, pairs: pd.DataFrame, k: int, rule: NaturalMotionFilter
+) -> Counter[tuple[str, str, str]]:
+    """Set, split and class -> its windows. The rows of a clip lie together, so all are classified at once."""
+    reasons = natural_windows(motion_features(pairs), k, rule)
+    numbers, ids = pairs["clip_id"].factorize()
+    owners = numbers[: len(reasons)]
+    is_in_one_clip = owners == numbers[k - 1 :]
+    about = clips.set_index("clip_id").loc[ids, ["set", "split"]]
+    counts = Counter[tuple[str, str, str]]()
+    for column, reason in WINDOW_CLASSES.items():
+        windows = np.bincount(owners[is_in_one_clip & (reasons == reason)], minlength=len(ids))
+        for (name, split), count in about.assign(windows=windows).groupby(["set", "split"])["windows"].sum().items():
+            counts[name, split, column] = count
+    return counts
+
+
+def _window_shares(counts: Counter[tuple[str, str, str]]) -> pd.DataFrame:
     rows = []
-    for clip_id, group in pairs.groupby("clip_id", sort=True):
-        for reason in natural_windows(motion_features(group), k, rule):
-            rows.append((about.loc[clip_id, "set"], about.loc[clip_id, "split"], reason or "moving"))
-    windows = pd.DataFrame(rows, columns=["set", "split", "reason"])
-    result = []
-    for (name, split), group in windows.groupby(["set", "split"], sort=True):
-        shares = group["reason"].value_counts(normalize=True)
-        row = {"set": name, "split": split, "windows": len(group)}
-        result.append(row | {reason: float(shares.get(reason, 0.0)) for reason in ("static", "affine", "entropy", "moving")})
-    return pd.DataFrame(result, columns=["set", "split", "windows", "static", "affine", "entropy", "moving"])
+    for name, split in sorted({key[:2] for key in counts}):
+        windows = [counts[name, split, column] for column in WINDOW_CLASSES]
+        if total := sum(windows):
+            rows.append([name, split, total, *(count / total for count in windows)])
+    return pd.DataFrame(rows, columns=["set", "split", "windows", *WINDOW_CLASSES])

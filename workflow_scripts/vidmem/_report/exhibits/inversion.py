@@ -12,7 +12,7 @@ import numpy as np
 import pandas as pd
 
 from ..._base.text import as_stated
-from ..._datasets.clip_frames import Frames
+from ..._datasets.clip_frames import Frames, sets_of
 from ..._models.inversion.chance import COLUMNS as CHANCE_COLUMNS
 from ..._models.inversion.chance import inverted_row
 from ..._models.inversion.noise_files import load_replays
@@ -117,9 +117,11 @@ def sample_rows(
         frames: frames of the corpora.
         corpora: inversion -> name of its corpus.
     """
-    captions = frames.clips.set_index(["set", "clip_id"])["caption"]
+    captions: dict[tuple[str, str], str] = {}
     for corpus, own in chosen.groupby(chosen["model"].map(corpora)):
-        frames.read(f"corpus-{corpus}", own["image_id"])
+        name = f"corpus-{corpus}"
+        frames.read(name, own["image_id"])
+        captions |= {(name, clip.clip_id): clip.caption for clip in sets_of(frames)[name].rows(own["image_id"]).itertuples()}
     rows = []
     for row in chosen.itertuples():
         replays = load_replays(noise[row.model], row.image_id, row.seed)

@@ -31,7 +31,9 @@ def judged_pairs(run: Run, path: str) -> pd.DataFrame:
     """
     sets = {f"corpus-{corpus}": corpus for corpus in run.corpora}
     sets |= {f"generated-{model}": about["corpus"] for model, about in run.models.items()}
-    labels = read_labels(path, {name: run.clips(name)[["clip_id", "status", "reason"]] for name in sets})
+    words = {word for _, *pair, _, _ in listed_labels(path) for word in pair}
+    clips = {name: run.clip_shards(name).rows(words | {word.removeprefix(f"{name}/") for word in words}) for name in sets}
+    labels = read_labels(path, clips)
     named = {name.partition("/")[::2] for side in ("first", "second") for name in labels[side]}
     chosen = {name: {clip_id for own, clip_id in named if own == name} for name in sets}
     descriptors, flows = ([name_by_set(run.features(name, kind, chosen[name]), name) for name in sets] for kind in KINDS)

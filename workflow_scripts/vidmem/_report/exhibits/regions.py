@@ -74,10 +74,11 @@ def panel_rows(run: Run, model: str) -> list[dict]:
     """Rows of region_panel for the best matches of a model."""
     about, metric, rows = run.models[model], run.settings[REGIONS]["metric"], []
     regions = run.parts(f"regions/generated-{model}/*.parquet").set_index("query")
-    training, made = (run.clips(name).set_index("clip_id") for name in (f"corpus-{about['corpus']}", f"generated-{model}"))
+    made = run.clips(f"generated-{model}").set_index("clip_id")
     count = max(2, MOST // len(run.models))
     for pair in best_pairs(model, run.scores(f"generated-{model}"), run.frames, about["corpus"], metric, count):
         region = regions.loc[pair.generated]
+        training = run.clip_shards(f"corpus-{about['corpus']}").rows([pair.training]).set_index("clip_id")
         row, place = (
             match_row(pair, run.frames, about, metric_of(metric).label),
             region_place(region, training.loc[pair.training], made.loc[pair.generated]),

@@ -40,7 +40,7 @@ class Images:
     """
 
     def __init__(self, run: Results, name: str) -> None:
-        self.clips = usable(run.clips(name)).set_index("clip_id")
+        self.clips = run.clip_shards(name)
         self.resized: set[str] = set()
         self._run = run
         self._name = name
@@ -68,7 +68,7 @@ class Images:
             yield image
 
     def _image(self, clip_id: str) -> np.ndarray:
-        if self.clips.at[clip_id, "count"] == 1:
+        if clip_id in self._stills:
             if self._listed is None:
                 return self._run.frames.of(self._name, clip_id)[0]
             try:
@@ -84,7 +84,11 @@ class Images:
         raise NotComparable(f"the pixel rules are for images, but {self._file(clip_id)} is a video")
 
     def _file(self, clip_id: str) -> str:
-        return short_name(json.loads(self.clips.at[clip_id, "provenance"]).get("file") or clip_id, 60)
+        return short_name(json.loads(self.clips.rows([clip_id]).at[0, "provenance"]).get("file") or clip_id, 60)
+
+    @cached_property
+    def _stills(self) -> set[str]:
+        return set(usable(self.clips.where(lambda clips: clips["count"] == 1, "clip_id", "status", "count"))["clip_id"])
 
     @cached_property
     def _listed(self) -> dict[str, tuple[Item, Wanted]] | None:
@@ -92,7 +96,7 @@ class Images:
         role, _, name = self._name.partition("-")
         if role == "corpus":
             corpus = self._run.settings["corpora"][name]
-            items = find_items(corpus["sources"], list(self.clips.index))
+            items = find_items(corpus["sources"], self._stills)
             return {item.clip_id: (item, wanted_of(corpus, source)) for source, item in items}
         model = self._run.settings["models"][name]
         if model["kind"] != "files":

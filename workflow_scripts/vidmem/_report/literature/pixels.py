@@ -11,7 +11,7 @@ from typing import NamedTuple
 import numpy as np
 import pandas as pd
 
-from ..._base.clip_table import REFERENCE_SPLITS, usable
+from ..._base.clip_table import REFERENCE_SPLITS
 from ..._base.logs import progress
 from ..._decide.results import Results
 from ..._metrics.literature import PIXEL_RULES
@@ -61,7 +61,7 @@ def search_pixels(run: Results, corpus: str, sides: Mapping[Side, Sequence[str]]
     how the model saw them. But a model whose samples have the size of the training files comes first.
     """
     real = Images(run, f"corpus-{corpus}")
-    training = list(usable(real.clips, REFERENCE_SPLITS).index)
+    training = list(real.clips.ids(REFERENCE_SPLITS))
     images = {side: Images(run, f"generated-{side.model}") if side.model else real for side in sides}
     configured = tuple(run.settings["corpora"][corpus]["size"])
     sizes = {_first_size(images[side], ids) for side, ids in sides.items() if side.model} - {None}

@@ -11,7 +11,6 @@ import numpy as np
 import pandas as pd
 
 from ... import __version__
-from ..._base.clip_table import REFERENCE_SPLITS, is_usable
 from ..._config.audit import Audit
 from ..._datasets.samples.provenance import file_of
 from ..._datasets.trainers.checkpoint_files import find_weights
@@ -19,6 +18,7 @@ from ..._datasets.trainers.sample_names import names_setting, read_sample_names
 from ..._decide.results import Results
 from ..._metrics.literature import PIXEL_RULES, dataset_similarity
 from ...errors import VidmemError
+from ..corpus_counts import counts_of
 from .images import size_words
 from .pixels import PixelSearch, Side, search_pixels
 from .scores import SAMPLES, TRAINING, real_scores, sample_scores
@@ -62,16 +62,15 @@ def _rows_of_corpus(run: Results, corpus: str) -> Iterator[dict[str, Any]]:
 
 def _about_corpus(run: Results, corpus: str) -> dict[str, Any]:
     name = f"corpus-{corpus}"
-    clips = run.clips(name)
-    is_read = is_usable(clips[clips["split"].isin(REFERENCE_SPLITS)])
-    if not is_read.any():
+    counts = counts_of(run, corpus)
+    if not counts.n_training_read:
         raise VidmemError("a training item that can be read", "none", f"corpus {corpus}", "vidmem audit says why")
     audit = Audit(dict(run.settings))
     return {
         "corpus": corpus,
         "run": "",
-        "n_training": int(is_read.sum()),
-        "n_training_unread": int((~is_read).sum()),
+        "n_training": counts.n_training_read,
+        "n_training_unread": counts.copies.total() - counts.n_training_read,
         "preset": audit.preset_of(name),
         "version": __version__,
     }
@@ -87,7 +86,7 @@ def _search_of(run: Results, corpus: str, side: Side) -> str:
         "first pass": audit.stored_preset_of(name) != audit.preset_of(name),
         "index": audit.config["search"]["method"] != EXACT,
         "refined": audit.whole,
-        "windows": not audit.whole and any((run.clips(one)["count"] > 1).any() for one in sets),
+        "windows": not audit.whole and any(run.clip_shards(one).has_videos for one in sets),
         "without given frames": model.get("first_frames") or model.get("first_frame"),
     }
     return ", ".join(difference for difference, applies in differences.items() if applies) or EXACT

@@ -3,18 +3,21 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from pathlib import Path
+from typing import Any
 
 import pandas as pd
 import yaml
 
+from ..._base.clip_shards import rows_with
 from ..._base.store import save_text, write_atomic
 from ..._decide.table import RARE_SCENE, is_contested
 from ..._metrics.registry import KINDS
 from ..._pipeline.decide import findings_of
 from ..._verify.grades import TEMPLATE
+from ..corpus_counts import counts_of
 from ..exhibits.catalogue import PAGE_FIGURES, PAGE_TABLES
 from ..exhibits.contact_sheet import contact_sheet
 from ..exhibits.run import Run
@@ -24,7 +27,7 @@ from ..summary import chance_of
 from . import page_rows, rendering
 from .checkpoint_section import checkpoint_parts
 from .closest_pairs import closest_pair_parts
-from .page_matches import add_files, add_places, add_wofs, in_review_order, shown_pairs, timelines
+from .page_matches import add_files, add_places, add_wofs, in_review_order, matches_of, shown_pairs, timelines
 from .previews import ROOM, previews
 from .table_summaries import findings
 from .version_section import version_parts
@@ -60,6 +63,11 @@ def _one_version_each(run: Run, to_fix: pd.DataFrame) -> pd.DataFrame:
     return to_fix[~to_fix.assign(first=[firsts.get(name, name) for name in to_fix["clip_id"]]).duplicated(["corpus", "first"])]
 
 
+def _matched_items(training: pd.DataFrame, rows: Sequence[Mapping[str, Any]]) -> pd.DataFrame:
+    """The rows of tables/clips.csv that the page shows as the match of a sample."""
+    return rows_with(training, {match["match"] for row in rows for _, match in matches_of(row)})
+
+
 def _room_beside(parts: Mapping[str, object]) -> int:
     """Bytes that a page of these parts has left for thumbnails and previews."""
     return max(LEAST, ROOM - len(rendering.render_page({**parts, "videos": {}}).encode()))
@@ -89,7 +97,10 @@ def write_report(run: Run, page: str, folder: str, threads: int) -> None:
     matches = with_names(matches, names, "model", "generated_id", "generated_file")
     add_places(rows, matches)
     add_wofs(run, rows)
-    add_files(run, rows, clips := page_rows.clip_records(training), Path(page))
+    counts = [counts_of(run, corpus) for corpus in run.corpora]
+    is_listed = all(one.is_listed for one in counts)
+    clips = page_rows.clip_records(training if is_listed else _matched_items(training, rows))
+    add_files(run, rows, clips, Path(page))
     pairs = in_review_order(rows)[: config["report"]["pairs"]]
     sheets = {name: contact_sheet(run, name) for name in run.models}
     parts = {
@@ -97,7 +108,8 @@ def write_report(run: Run, page: str, folder: str, threads: int) -> None:
         "counts": page_rows.clips_of_models(rows, verdict), "training": clips,
         "labels": page_rows.labels_for_viewer(config["labels"]["file"]),
         "to_fix": to_fix.to_dict("records"), "chance": list(chance_of(list(verdict["models"].values()))),
-        "findings": findings(tables, training, run.models, metrics, inverted), "corpora": config["corpora"],
+        "findings": findings(tables, training, run.models, metrics, inverted, None if is_listed else counts),
+        "has_all_items": is_listed, "corpora": config["corpora"],
         "supplied": [name for name, model in config["models"].items() if model["kind"] == "files"],
         "status": run.table("corpus_status").to_dict("records"), "level": config["interval"]["level"],
         "configuration": yaml.safe_dump(dict(config), sort_keys=False, allow_unicode=True),
@@ -111,6 +123,9 @@ def write_report(run: Run, page: str, folder: str, threads: int) -> None:
         parts |= by_checkpoint
         room = _room_beside(parts)
     videos = dict(previews(shown_pairs(run, pairs), len(pairs), address, room, threads))
+    if not is_listed:  # the viewer also names the next training item of each pair that it plays
+        others = {match["other"][0] for _, _, match in pairs if "other" in match} - {clip["clip_id"] for clip in clips}
+        clips += page_rows.clip_records(rows_with(training, others)) if others else []
     lost = {f"{video.file}: {why}" for key, why in run.frames.lost.items() if (video := run.frames.recording(*key))}
     lost |= {why for why in videos.values() if isinstance(why, str)}
     save_text(page, rendering.render_page(parts | {"videos": videos, "lost": sorted(lost)}))

@@ -72,7 +72,9 @@ def find_in_corpus(
             matches = search(queries, Corpus(searched.references, footage, comparison, searched.indexes), settings)
             matches = verify(matches, settings)
             segments[about["role"], about["where"]] = matches.segments
-            tables.append(_rows_of_set(matches, settings.metrics, run.clips(about["set"]), about, limits))
+            named = {name for table in (*KINDS, "verification") for name in matches.table(table)["reference"]}
+            named.update(() if matches.segments is None else matches.segments["reference"])
+            tables.append(_rows_of_set(matches, settings.metrics, run.clip_shards(about["set"]).rows(named), about, limits))
         rows = pd.concat(tables, ignore_index=True)
         return queries.clips, rows, rows_to_show(rows, frames_of, run.frames, runs_backwards)
 

@@ -97,7 +97,7 @@ def add_files(run: Run, rows: Sequence[Row], clips: Sequence[Row], page: Path) -
     sets |= {f"corpus-{name}": {one["clip_id"]: one for one in clips if one["clip_id"] in matched} for name in run.corpora}
     sources = SourceFiles(page)
     for name, records in sets.items():
-        table = (table := usable(run.clips(name)))[table["clip_id"].isin(records.keys())]
+        table = usable(run.clip_shards(name).rows(records))
         videos = dict(zip(table["clip_id"], map(Recording.of_provenance, table["provenance"])))
         for clip_id, content in contents_of(table).items():
             records[clip_id]["file_is"] = {"content": content} | sources.describe(videos[clip_id])

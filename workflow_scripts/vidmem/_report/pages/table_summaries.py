@@ -2,17 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections import Counter
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 import pandas as pd
 
 from ..._base.text import percent
 from ..._metrics.registry import KINDS, metric_of
+from ..corpus_counts import CorpusCounts
 from ..exhibits.calibration import CONFIGURED
 from ..exhibits.detection import steps_read
 from ..rate_tables import HELD_OUT
-from ..statement import prompts_asked, repeated
+from ..statement import duplication_words, prompts_asked, repeated
 from ..summary import SHOWN
 
 
@@ -22,6 +24,7 @@ def findings(
     models: Mapping[str, Mapping[str, Any]],
     metrics: Mapping[str, str],
     inversions: Mapping[str, str],
+    counts: Sequence[CorpusCounts] | None = None,
 ) -> dict[str, Any]:
     """Sentences by the part of the page that they stand in; 'held_out' and 'prompted' have those of each model.
 
@@ -31,19 +34,20 @@ def findings(
         models: model -> its label, and whether it takes a prompt.
         metrics: kind -> metric of the verdict.
         inversions: inversion -> its name for people.
+        counts: those of all corpora, if `training` has only their matched items.
     """
     labels = {name: about["label"] for name, about in models.items()}
     return {
         "held_out": {name: held_out_prompts(tables["shares"], name) for name in models},
         "prompted": {name: prompts_asked(tables["shares"], name) for name, about in models.items() if about["prompted"]},
-        "repeated": repeated(training),
+        "repeated": duplication_words(sum((one.copies for one in counts), Counter())) if counts else repeated(training),
         "copied": copied_most(training),
         "calibration": calibrated(tables["calibration"], tables["shares"], metrics),
         "copies": copies_found(tables["copies"], labels),
         "detection": detected(tables["detection"], labels),
         "mitigation": mitigated(tables["mitigation"], labels) if "mitigation" in tables else [],
         "inversion": inverted(tables["inversion"], inversions) if "inversion" in tables else [],
-        "lacking": not_measured(tables, training, models),
+        "lacking": not_measured(tables, training[:0] if counts else training, models),
     }
 
 
