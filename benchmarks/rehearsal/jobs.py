@@ -30,8 +30,9 @@ def is_synthetic(rule: str, subject: str) -> bool:
     return rule == "read_videos" or (rule == "flow_videos" and subject.startswith("corpus-"))
 
 
-def run_job(job: Any, source: str) -> None:
-    """Run the source of a script with its object `snakemake`, and leave a record in the folder `measured`."""
+def run_job(source: str, names: dict[str, Any]) -> None:
+    """Run the source of a script with the names of Snakemake's preamble, and leave a record in the folder `measured`."""
+    job = names["snakemake"]
     run = Run.load(Path())
     wildcards = {name: value for name, value in job.wildcards.items() if name != "run"}
     record = Path("measured", ".".join([job.rule, *wildcards.values(), "json"]))
@@ -50,7 +51,7 @@ def run_job(job: Any, source: str) -> None:
         files.extract = resumed_shard.extract = extraction  # type: ignore[assignment]
     _scale_limits(job, run)
     with Meter() as meter:
-        exec(source, {"__name__": "__main__", "snakemake": job})
+        exec(source, names)
     log = "".join(Path(path).read_text() for path in job.log if Path(path).exists())
     scans = [(kind, *map(float, numbers)) for kind, *numbers in SCAN_LINE.findall(log)]
     about = {

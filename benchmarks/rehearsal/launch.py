@@ -45,9 +45,9 @@ def _in_job(preamble: str, source: str, variables: dict[str, str]) -> None:
     from .jobs import run_job
 
     os.environ.update(variables)
-    names: dict[str, Any] = {"__file__": ""}
+    names: dict[str, Any] = {"__name__": "__main__", "__file__": ""}
     exec(preamble, names)
-    run_job(names["snakemake"], source)
+    run_job(source, names)
 
 
 def _execute_script(script: Any, fname: str, edit: bool = False) -> None:
