@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
@@ -20,26 +20,31 @@ from .._decide.review import decided_pairs
 from .._duplicates.answer import Tables, duplicate_tables
 from .._duplicates.compare.shared_footage import DUPLICATE
 from .._search.references import OpenReferences, ReferenceShards
+from .._search.scan_plan import scan_plan
 from .._sources.table import Versions
 from ..errors import ClipError, VidmemError
 from .duplicates import judge_of, related_pairs
 from .records import Corpus, Settings
+
+MAX_EXAMINED = 100
+"""Items of a large corpus whose duplicates are searched and compared here. Each costs about a core-minute in WebVid."""
 
 
 def groups_of(run: Results, clips: pd.DataFrame) -> pd.DataFrame:
     """For some training clips of an audit: their `group`, as duplicates.csv names it, and its `size`; see _groups_with_sizes.
 
     A clip without a duplicate has the group '' and the size 1. `clips` has the columns corpus and clip_id.
+    In a large corpus, the clips after the first MAX_EXAMINED have no group, and the size 0 unless their versions are known.
     """
     groups = {
-        corpus: run.compute_once(partial(_groups_in_corpus, run, corpus, names), ("groups", corpus, frozenset(names)))
+        corpus: run.compute_once(partial(_groups_in_corpus, run, corpus, list(names)), ("groups", corpus, frozenset(names)))
         for corpus, names in clips.groupby("corpus")["clip_id"]
     }
     rows = [groups[corpus].get(name, ("", 1)) for corpus, name in zip(clips["corpus"], clips["clip_id"])]
     return pd.DataFrame(rows, clips.index, ["group", "size"])
 
 
-def _groups_in_corpus(run: Results, corpus_name: str, names: Iterable[str]) -> dict[str, tuple[str, int]]:
+def _groups_in_corpus(run: Results, corpus_name: str, names: Sequence[str]) -> dict[str, tuple[str, int]]:
     """Clip id -> its group and the group's size, for those of some items that have a duplicate."""
     set_name = f"corpus-{corpus_name}"
     if set_name not in run.lists("frames"):  # programs that were written for earlier releases do not declare the frames
@@ -49,15 +54,19 @@ def _groups_in_corpus(run: Results, corpus_name: str, names: Iterable[str]) -> d
     known: dict[str, Versions] = {}
     for model in run.models_on(corpus_name):
         known |= run.matched_sources(model).versions
+    further = {}
+    if scan_plan().is_large:
+        further = {name: ("", len({*map(video_of, known.get(name, Versions(())).members)})) for name in names[MAX_EXAMINED:]}
+        names = names[:MAX_EXAMINED]
     corpus.versions.prepare({*names} - known.keys())  # those that only match by motion
     versions = {name: known.get(name) or corpus.versions.of(name) for name in names}
     versions = {name: group for name, group in versions.items() if len(group.with_overlaps) > 1}
     if not versions:
-        return {}
+        return further
     related = sorted({name for group in versions.values() for name in (*group.tested, *group.overlaps)} | {*versions})
     among = replace(corpus, references={"content": OpenReferences(references.features_of(related), related)})
     kept = _kept_files(run, corpus_name, among, versions)
-    return {
+    return further | {
         name: (best, max(size, len({*map(video_of, group.members)})))
         for name, group in versions.items()
         for best, size in [kept.get(name, ("", 1))]

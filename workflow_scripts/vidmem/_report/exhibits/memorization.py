@@ -77,8 +77,9 @@ def _items_to_fix(run: Run, training: pd.DataFrame) -> pd.DataFrame:
         highest |= {(corpus, kind): scores.max() for kind in KINDS if len(scores := scored_rows(real, kind)["score"])}
     memorized = clips_to_fix(training, pd.DataFrame({"target": []}), highest)
     groups = groups_of(run, memorized)
-    duplicates = pd.DataFrame({"target": memorized["clip_id"], "n_near_duplicate_clips": groups["size"] - 1})
+    duplicates = pd.DataFrame({"target": memorized["clip_id"], "n_near_duplicate_clips": groups["size"].clip(lower=1) - 1})
     advice = clips_to_fix(training, duplicates, highest).assign(group=groups["group"])
+    advice.loc[groups["size"] == 0, "reason"] += "; its duplicates were not searched"
     for corpus in run.corpora:
         rows = (advice["corpus"] == corpus) & advice["clip_id"].isin(run.sources(corpus).regularization)
         advice.loc[rows, ["action", "reason"]] = LOOK_AT_IT, "it is a regularization image, perhaps of the base model"
