@@ -13,6 +13,7 @@ from exhibit_runs import run_of
 from vidmem._base.store import load_table, save_csv, save_table
 from vidmem._config.completion import complete_config
 from vidmem._decide.table import judged
+from vidmem._report import corpus_counts
 from vidmem._report.clip_rows import training_clips
 from vidmem._report.gate.comparison import compare_verdicts
 from vidmem._report.match_rows import matches_table
@@ -101,3 +102,14 @@ def test_all_outputs_count_alike(audit, seed, monkeypatch):
     first_screen, table = (re.search(rf'<section id="{name}">.*?</section>', page, re.S)[0] for name in ("answer", "rates"))
     assert content["text"] in html.unescape(first_screen)
     assert content["text"] in html.unescape(table)
+
+
+def test_a_large_corpus_lists_only_its_matched_items(audit, monkeypatch):
+    folder, config, stored = audit
+    matched = stored.loc[(stored["set"] == f"generated-{MODEL}") & (stored["source"] != ""), "source"].iloc[0]
+    save_table(folder / "findings.parquet", stored[stored["set"].str.startswith("corpus-") | (stored["source"] == matched)])
+    every = training_clips(run_of(folder, config, folder))
+    monkeypatch.setattr(corpus_counts, "MAX_LISTED_ITEMS", 1)
+    listed = training_clips(run_of(folder, config, folder))
+    assert matched in set(listed["clip_id"]) < set(every["clip_id"])
+    assert listed.to_csv(index=False) == every[every["clip_id"].isin(listed["clip_id"])].to_csv(index=False)

@@ -15,7 +15,9 @@ from vidmem._datasets.recording import Recording
 from vidmem._report import digests
 from vidmem._report.corpus_counts import CorpusCounts
 from vidmem._report.covered_videos import CoveredVideos
+from vidmem._search.references import ReferenceShards
 from vidmem._sources import table
+from vidmem._sources.naming import SortedFiles, stated_sources
 from vidmem._sources.table import Sources, Versions
 from vidmem.errors import VidmemError
 
@@ -113,3 +115,10 @@ def test_sources_are_stored_in_parts_with_a_checksum(tmp_path, monkeypatch):
     path.write_bytes(path.read_bytes().replace(b"c19", b"c91"))
     with pytest.raises(VidmemError, match="CRC"):
         Sources.load(path)
+
+
+def test_a_corpus_without_a_usable_item_has_an_empty_table_of_sources(tmp_path):
+    stated_sources(SortedFiles([]), [], ()).save(tmp_path / "sources.parquet")
+    sources = Sources.load(tmp_path / "sources.parquet").with_versions([Versions(("a", "b"))])
+    assert (sources.n_sources, sources.n_distinct, sources.real_items(3, seed=0), sources.versions) == (0, 0, [], {})
+    assert [names for names, _ in sources.searches(["a"], ReferenceShards([], [], []))] == [["a"]]

@@ -174,7 +174,7 @@ def training_rows(
             rows[f"{kind}_{side}_frame"] = found[name].fillna(-1).astype(int)
         rows[f"{kind}_training_s"] = rows["start_s"] + _seconds(found["reference_frame"], rows["fps"])
         rows[f"{kind}_generated_s"] = _seconds(found["query_frame"], clip["fps"])
-    rows["motionless"] = rows["clip_id"].map(motionless).fillna("")
+    rows["motionless"] = rows["clip_id"].map(lambda clip_id: motionless.get(clip_id, ""))
     return rows.assign(answer=[clip_answer(row) for row in rows.to_dict("records")])[COLUMNS]
 
 

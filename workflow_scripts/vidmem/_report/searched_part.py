@@ -23,7 +23,8 @@ def part_key(run: Results, corpus: str) -> dict[str, Any]:
     sources = run.settings.get("corpora", {}).get(corpus, {}).get("sources", ())  # programs for releases may give none
     if not any(map(is_partial, sources)):
         return {}
-    part = searched_part(sources, run.clip_shards(f"corpus-{corpus}").each("clip_id", "source", "split", "status"))
+    tables = run.clip_shards(f"corpus-{corpus}").each("clip_id", "source", "split", "status")
+    part = run.compute_once(lambda: searched_part(sources, tables), ("part", corpus))
     return {"part": part} if part["sources"] else {}
 
 

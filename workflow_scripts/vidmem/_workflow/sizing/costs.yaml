@@ -242,9 +242,10 @@ rules:
   fit_detectors: {wildcard: model, sets: [generated], when: [guided]}
   judge_detectors: {min_mb: 3000}
   decide: &scanning {threads: [1, 8], scans: true, min_mb: 3000, seconds: *table_s, memory_mb: *scan_mb}
-  show_corpus: &exhibit {min_mb: 3000, seconds: *table_s, memory_mb: *table_mb}
+  show_corpus:
+    {min_mb: 3000, seconds: {<<: *table_s, corpus_pairs: 4.0e-7}, memory_mb: {<<: *table_mb, shard_pairs: 4.0e-4}}
   show_prompts: {min_mb: 3000}
-  show_labels: *exhibit
+  show_labels: &exhibit {min_mb: 3000, seconds: *table_s, memory_mb: *table_mb}
   show_validation: {<<: *exhibit, seconds: {<<: *table_s, job: 1.7}}
   show_calibration: {<<: *exhibit, seconds: {<<: *table_s, job: 3.4}}
   show_memorization: {<<: *scanning, seconds: {<<: *table_s, job: 3.4, corpus_keyframes * large * compare_content: 1800}}
@@ -260,6 +261,6 @@ rules:
   save_clips: {wildcard: model, sets: [generated], seconds: *table_s, memory_mb: *table_mb}
   find: {when: [on_request], threads: [4, 8], scans: true}
   explain_figure: {when: [on_request]}
-  write_content: {<<: *scanning, when: [whole], seconds: {<<: *table_s, job: 1.7}}
-  write_verdict: {seconds: {<<: *table_s, job: 1.7}, memory_mb: *table_mb}
+  write_content: {<<: *scanning, when: [whole], seconds: {job: 1.7, corpus_clips: 7.0e-5}}
+  write_verdict: {seconds: {job: 1.7, corpus_clips: 7.0e-5, corpus_pairs: 7.0e-8}, memory_mb: *table_mb}
   write_report: {threads: [2, 2], seconds: {<<: *table_s, job: 9.1}, memory_mb: *table_mb}
