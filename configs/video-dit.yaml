@@ -101,7 +101,8 @@ flow: {estimator: raft-large, side: 256, grid: 64}
 content: {metric: gsscd, threshold: 0.5, samples: any}
 motion: {metric: ofs_k, k: 3, threshold: 0.5, samples: any}
 detection: {negatives: {file: default/negative_prompts.yaml, count: 240}, extra_pass: true, baselines: [alignment]}
-search: {method: exact, gpu: true}
+# The index clusters a small corpus, and serves method: index. If it changes, a stored run makes its prompts and samples again.
+search: {method: exact, index: "IVF4096,PQ128x4", parameters: nprobe=2048, train: 500000, gpu: true}
 controls: {clips: 200, twins: 200, camera: 200}
 interval: {level: 0.95, method: wilson, draws: 1000}
 

@@ -122,7 +122,7 @@ motion:
   views: []
   filter: {static_area: null, static_magnitude: 0.0005, affine: null, entropy: 1.0}
 detection: {negatives: {file: ../../data/laion/unmemorized_laion_prompts.csv, count: 3}}
-search: {method: exact, gpu: false}
+search: {method: exact, index: Flat, parameters: "", train: 1000, gpu: false}
 controls: {clips: 2, twins: 2, camera: 2}
 curation:
   lists:

@@ -80,6 +80,6 @@ flow: {estimator: dis, side: 128, grid: 16}
 content: {metric: gsscd, threshold: 0.5, samples: any}
 motion: {metric: ofs_k, k: 3, threshold: 0.5, samples: any}
 detection: {negatives: {file: ../../configs/default/negative_prompts.yaml, count: 3}, extra_pass: true, baselines: [alignment]}
-search: {method: exact, gpu: false}
+search: {method: index, index: Flat, parameters: "", train: 1000, gpu: false}
 controls: {clips: 2, twins: 2, camera: 2}
 interval: {level: 0.95, method: wilson, draws: 100}

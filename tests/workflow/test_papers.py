@@ -144,8 +144,9 @@ def test_a_dry_run_plans_everything_without_the_data(bare, run, name):
 
 def test_the_first_step_measures_as_the_whole_audit():
     first, whole = read("configs/paper-video-part.yaml"), read("configs/paper-video.yaml")
-    for key in ("seed", "coverage", "descriptors", "flow", "content", "motion", "detection", "search"):
+    for key in ("seed", "coverage", "descriptors", "flow", "content", "motion", "detection"):
         assert first[key] == whole[key], key
+    assert first["search"].items() <= whole["search"].items()
     own = {"corpus": None, "prompts": None}
     assert first["models"]["modelscope"] | own == whole["models"]["modelscope"] | own
 

@@ -1,5 +1,5 @@
 expert: true
-description: Sizes and rates that cannot be counted or measured before a run. They change no result.
+description: Sizes and rates that cannot be counted or measured before a run. The sizes also choose the shards and the blocks of the curation.
 type: object
 additionalProperties: false
 default: {}

@@ -19,6 +19,7 @@ from vidmem._search.motion_slices import GatheredQueries, ScannedCandidates, mer
 from vidmem._search.references import Candidates, ReferenceShards, merge_candidates
 from vidmem._search.scan_plan import ScanPlan, scanning
 from vidmem._sources.table import Sources
+from vidmem._verify.candidates import with_rivals
 from vidmem.errors import VidmemError
 
 
@@ -110,6 +111,17 @@ def test_rivals_that_were_scored_ahead_are_scanned_again_only_for_another_pair(c
     )
 
 
+def test_queries_with_any_number_of_versions_share_one_scan(stream, tmp_path, scanned):
+    clips = descriptors(stream, 150)
+    corpus = ReferenceShards(*save_corpus(tmp_path, clips, 1))
+    names = sorted(clips)[:3]
+    asked = corpus.features_of(names), pd.DataFrame({"query": names, "reference": names, "score": 1.0}), corpus
+    wanted = with_rivals(*asked, dict(zip(names, (0, 20, 70))))
+    with scanning(ScanPlan(is_large=True)):
+        pd.testing.assert_frame_equal(with_rivals(*asked, dict(zip(names, (0, 20, 70)))), wanted)
+    assert len(scanned) == 3 + 1
+
+
 def test_slices_give_the_candidates_of_one_scan(stream, tmp_path, scanned, monkeypatch, caplog):
     moving = {name: own.repeat(2, 2).repeat(2, 3) for name, own in flows(stream, 30).items()}
     corpus = ReferenceShards(*save_corpus(tmp_path, moving, 5))
@@ -144,6 +156,13 @@ def test_slices_give_the_candidates_of_one_scan(stream, tmp_path, scanned, monke
     for number, path in enumerate(paths):
         save_table(path, scan_slice(*saved, ReferenceShards(*zip(*corpus.files[number::3])), comparison))
     save_table(tmp_path / "merged.parquet", merge_slices(paths))
+    scanned.clear()
+    earlier = pd.read_parquet(paths[0])
+    save_table(paths[0], scan_slice(*saved, ReferenceShards(*zip(*corpus.files[::3])), comparison, earlier))
+    pd.testing.assert_frame_equal(pd.read_parquet(paths[0]), earlier)
+    assert not scanned
+    scan_slice(*saved, corpus, comparison, earlier)
+    assert scanned
     scanned.clear()
     with scanning(ScanPlan(motion=ScannedCandidates(pd.read_parquet(tmp_path / "merged.parquet")))):
         assert searches() == wanted

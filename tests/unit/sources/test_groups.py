@@ -43,15 +43,17 @@ def test_all_versions_and_no_look_alike_are_found_by_few_tests(stream, monkeypat
     assert len(tested) < 200
 
 
-def test_large_groups_share_their_deeper_scan_of_a_large_corpus(stream, monkeypatch):
+def test_large_groups_share_their_scans_of_a_large_corpus(stream, monkeypatch):
     centres = {letter: stream.normal(0, 1, 64) for letter in "abc"}
     vectors = {f"{letter}{number}": centres[letter] + stream.normal(0, 0.2, 64) for letter in centres for number in range(200)}
     finder, _ = finder_of(vectors, monkeypatch, lambda one, other: one[0] == other[0])
     depths = []
     nearest = finder._nearest
     monkeypatch.setattr(finder, "_nearest", lambda items, depth: depths.append(depth) or nearest(items, depth))
+    sizes = []
     with scanning(ScanPlan(is_large=True)):
-        assert [len(group.members) for group in finder.groups_of(["a0", "b0", "c0"])] == [200] * 3
+        finder.sharing_scans(lambda name=name: sizes.append(len(finder.versions_of(name))) for name in ("a0", "b0", "c0"))
+    assert sizes == [200] * 3
     assert depths == [128, 1024]
 
 

@@ -114,11 +114,16 @@ class CheckedFile:
         for number in range(first // block, -(-last // block)):
             if self._checked[number]:
                 continue
-            found, wanted = _crc(self.content[number * block : (number + 1) * block]), int(self.footer.sums[number])
-            if found != wanted:
-                place = f"bytes {number * block} to {min((number + 1) * block, self.footer.length)}"
-                raise damaged(self.path, f"CRC-32 {wanted:08x} of {place}", f"{found:08x}")
+            check_block(self.path, self.footer, number, self.content[number * block : (number + 1) * block])
             self._checked[number] = True
+
+
+def check_block(path: Path | str, footer: Footer, number: int, content: bytes | np.ndarray) -> None:
+    """Raise VidmemError if the content of a block differs from what was written."""
+    found, wanted = _crc(content), int(footer.sums[number])
+    if found != wanted:
+        place = f"bytes {number * footer.block} to {min((number + 1) * footer.block, footer.length)}"
+        raise damaged(path, f"CRC-32 {wanted:08x} of {place}", f"{found:08x}")
 
 
 def check_file(path: Path | str) -> str:

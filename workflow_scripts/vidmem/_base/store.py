@@ -170,6 +170,8 @@ class CheckedArray:
             raise damaged(path, "a whole .npy array", error) from error
         self.shape, self.dtype = self.array.shape, self.array.dtype
         self._start = self._file.footer.length - self.array.nbytes
+        if self.array.size and self.array.flags.c_contiguous:  # two maps of one file would count twice as the job's memory
+            self.array = self._file.content[self._start :].view(self.dtype).reshape(self.shape)
 
     def __len__(self) -> int:
         return len(self.array)

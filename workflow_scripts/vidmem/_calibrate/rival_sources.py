@@ -148,6 +148,8 @@ def _searches(
 
 def _scores(asked: Sequence[_Search], references: ReferenceShards, sources: Sources) -> dict[str, float]:
     """Key of each search -> the mean score of its rivals, from one scan."""
+    if not asked:
+        return {}
     searches = list({search.key: search for search in asked}.values())
 
     def look(number: int) -> list[Candidates]:
@@ -163,7 +165,9 @@ def _scores(asked: Sequence[_Search], references: ReferenceShards, sources: Sour
                 searches[row].offer(source, score)
         return _as_candidates(searches)
 
-    question = Question("rivals", [search.vectors for search in searches], [search.key for search in searches])
+    question = Question(
+        "rivals", [search.vectors for search in searches], [sources.digest, *(search.key for search in searches)]
+    )
     (best,) = scan(references, [no_candidates(len(searches), RIVALS)], look, question=question, merge=merge)
     return {search.key: sum(scores) / RIVALS for search, scores in zip(searches, best.scores.tolist())}
 

@@ -14,7 +14,7 @@ import pandas as pd
 from .._base.array_rows import ArrayRows
 from .._base.clip_table import REFERENCE_SPLITS, query_clips, usable
 from .._base.shards import LISTED, load_shards
-from .._base.store import CheckedArray, load_array, load_table, load_tables, stacked
+from .._base.store import load_array, load_table, load_tables, stacked
 from .._datasets.items.item import shard_of_clip
 from .._metrics.flow_measures import FlowFeatures
 from ..errors import VidmemError
@@ -41,7 +41,7 @@ class ClipFeatures:
 
     clips: pd.DataFrame
     spans: dict[str, tuple[int, int, int]]
-    arrays: list[np.ndarray | CheckedArray | ArrayRows]
+    arrays: list[np.ndarray | ArrayRows]
     rows: pd.DataFrame
     provenance: str
     places: dict[str, int] | None = None

@@ -8,6 +8,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
+from .._base.job_recipes import job_recipe
 from .._base.store import load_table
 from .._config.audit import Audit
 from .._search.motion_slices import ScannedCandidates
@@ -23,6 +24,6 @@ def scans_of(job: Any) -> Iterator[None]:
     folder = Path(job.log[0]).with_suffix(".scans")
     scanned = job.input.get("scanned")
     motion = ScannedCandidates(load_table(scanned[0])) if scanned else None
-    with scanning(ScanPlan(is_large, job.threads if is_large else 1, folder, str(job.params.get("code", "")), motion)):
+    with scanning(ScanPlan(is_large, job.threads if is_large else 1, folder, job_recipe(job.params, Path(job.log[0])), motion)):
         yield
     shutil.rmtree(folder, ignore_errors=True)

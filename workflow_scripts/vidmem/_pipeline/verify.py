@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from functools import partial
+from functools import lru_cache, partial
 from itertools import takewhile
 
 import numpy as np
@@ -62,23 +62,20 @@ def verify(matches: Matches, settings: Settings) -> Matches:
     weights = settings.describe.layout_weights
     layouts = settings.layouts or (LayoutMatcher(weights) if weights else None)
 
-    rows = []
-    waiting = []  # queries with a match whose versions need a further scan, which they share
-    for first in progress(range(0, len(queries), QUERIES_PER_FETCH), "verify", unit=f"x {QUERIES_PER_FETCH} samples"):
-        batch = queries[first : first + QUERIES_PER_FETCH]
-        verifier = _verifier_for(batch, matches, layouts)
-        for query in batch:
-            of_query = verify_query(query, verifier, finder)
-            if finder.is_prepared(row["reference"] for row in _in_need_of_versions(of_query, query)):
-                _add_versions(of_query, query, finder)
-            else:
-                waiting.append((of_query, query))
-            rows += of_query
-            if query.role == LEFT_OUT and _has_halves_tested(query.name, settings):
-                rows += verify_halves(query.name, verifier)
-    finder.prepare(row["reference"] for one in waiting for row in _in_need_of_versions(*one))
-    for of_query, query in waiting:
-        _add_versions(of_query, query, finder)
+    rows: list[dict] = []
+
+    def add_rows(number: int) -> None:
+        query = queries[number]
+        verifier = verifier_from(number - number % QUERIES_PER_FETCH)
+        rows.extend(_with_versions(verify_query(query, verifier, finder), query, finder))
+        if query.role == LEFT_OUT and _has_halves_tested(query.name, settings):
+            rows.extend(verify_halves(query.name, verifier))
+
+    @lru_cache(1)
+    def verifier_from(first: int) -> Verifier:
+        return _verifier_for(queries[first : first + QUERIES_PER_FETCH], matches, layouts)
+
+    finder.sharing_scans(partial(add_rows, number) for number in progress(range(len(queries)), "verify", unit="sample"))
 
     # A query that shows nothing but templates counts by the first of them.
     is_counted = ~templates["query"].isin(pairs["query"]) & ~templates["query"].duplicated()
@@ -110,33 +107,28 @@ def with_rivals_ahead(matches: Matches, keyframes_of: Callable[[str], np.ndarray
     return with_known_scores(pairs, keyframes_of, matches.corpus.references["content"], sources, tests)
 
 
-def _in_need_of_versions(rows: list[dict], query: Query) -> list[dict]:
-    """The rows of a query that are copies, or that a margin could make memorized."""
-
-    def is_close(row: dict) -> bool:
-        return row["score"] >= MIN_ALIKE_SCORE and not row.get("shared")
-
-    if query.is_real:
-        return [row for row in rows if is_close(row) and row.get("counted")]
-    return [row for row in rows if is_close(row) or row.get("verified")]
-
-
-def _add_versions(rows: list[dict], query: Query, finder: VersionFinder) -> None:
-    """Add the versions of its match to each of these rows."""
-    for row in _in_need_of_versions(rows, query):
+def _with_versions(rows: list[dict], query: Query, finder: VersionFinder) -> list[dict]:
+    """Add the versions of the match to each row of a query that is a copy, or that a margin could make memorized."""
+    for row in rows:
+        is_close = row["score"] >= MIN_ALIKE_SCORE and not row.get("shared")
         source = row["reference"]
         if query.is_real:
+            if not (is_close and row.get("counted")):
+                continue
             duplicates = (f"{own['reference']} {own['duplicates']}" for own in rows if own.get("verified"))
             footage = set(" ".join(duplicates).split())
-        else:
+        elif is_close or row.get("verified"):
             versions = finder.of(source)
             row |= dict(zip(VERSION_COLUMNS, map(" ".join, versions)))
             footage = versions.with_overlaps
+        else:
+            continue
         footage |= {source, *finder.same_footage(source)}
         if finder.is_long(source):  # its keyframes that were looked up may miss an excerpt of the matching moment
             rivals = (rival["reference"] for rival in query.rivals_of(row) if rival["score"] >= MIN_ALIKE_SCORE)
             footage.update(takewhile(partial(finder.share_footage, source), rivals))
         row["same_footage"] = " ".join(sorted(footage))
+    return rows
 
 
 def _versions_of_best(pairs: pd.DataFrame, matches: Matches) -> dict[str, frozenset[str]]:

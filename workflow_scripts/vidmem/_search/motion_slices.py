@@ -14,6 +14,8 @@ from pathlib import Path
 import numpy as np
 import pandas as pd
 
+from .._base.cache import array_hash
+from .._base.code_digest import digest_packages
 from .._base.identity import hash_text
 from .._base.store import ArrayWriter, load_array, load_table, save_table
 from .._metrics.motion_comparison import MotionComparison
@@ -25,8 +27,11 @@ from .references import Candidates, ReferenceShards, merge_candidates, no_candid
 
 REQUEST_COLUMNS = ["metric", "fold", "left_out", "sides", "depth", "keys", "counts", "natural", "width"]
 """Columns of the table of requests. Their fields lie in one flat array, request after request, each `width` numbers long."""
-CANDIDATE_COLUMNS = ["side", "keys", "scores", "names"]
-"""Columns of a table of candidates, with a row for each request and side. The arrays of Candidates are flattened."""
+CANDIDATE_COLUMNS = ["question", "side", "keys", "scores", "names"]
+"""Columns of a table of candidates, with a row for each request and side. The arrays of Candidates are flattened.
+
+`question` is a digest of all that the row depends on: the request, the shards, and the code of the search.
+"""
 NO_FILTER = ""
 WHOLE_BACKGROUND = -1
 """What these tables have for a side and for a fold of None."""
@@ -103,11 +108,20 @@ class GatheredQueries:
 
 
 def scan_slice(
-    requests: Path | str, fields: Path | str, references: ReferenceShards, comparison: MotionComparison
+    requests: Path | str,
+    fields: Path | str,
+    references: ReferenceShards,
+    comparison: MotionComparison,
+    earlier: pd.DataFrame | None = None,
 ) -> pd.DataFrame:
-    """The candidates of saved GatheredQueries in some shards of whole videos; a table of CANDIDATE_COLUMNS."""
+    """The candidates of saved GatheredQueries in some shards of whole videos; a table of CANDIDATE_COLUMNS.
+
+    Args:
+        earlier: the table of an earlier run. A further model or an upgrade mostly asks the same again, which is not scanned.
+    """
+    searched = references.stamp(), digest_packages("_search", "_metrics")
     remaining = load_array(fields)
-    rows = []
+    rows: list[tuple] = []
     for asked in load_table(requests).to_dict("records"):
         vectors, remaining = np.split(remaining, [len(asked["natural"]) * asked["width"]])
         keys = list(asked["keys"])
@@ -120,8 +134,12 @@ def scan_slice(
         )
         rule = comparison.rule_of(metric_of(asked["metric"]), None if asked["fold"] == WHOLE_BACKGROUND else asked["fold"])
         request = MotionRequest(block, rule, [side or None for side in asked["sides"]], asked["depth"])
+        question = hash_text(searched, keys, array_hash(vectors), array_hash(block.natural), request.sides, request.depth)
+        if earlier is not None and len(answered := earlier[earlier["question"] == question]):
+            rows += answered.itertuples(index=False, name=None)
+            continue
         for side, found in zip(asked["sides"], scan_motion([request], references.without(set(asked["left_out"])))):
-            rows.append((side, keys, *_flattened(found)))
+            rows.append((question, side, keys, *_flattened(found)))
     return pd.DataFrame(rows, columns=CANDIDATE_COLUMNS)
 
 
@@ -132,7 +150,7 @@ def merge_slices(paths: Iterable[Path | str]) -> pd.DataFrame:
     best = _candidates_in(first)
     for table in tables:
         best = [merge_candidates(old, new) for old, new in zip(best, _candidates_in(table), strict=True)]
-    rows = [(side, keys, *_flattened(found)) for side, keys, found in zip(first["side"], first["keys"], best)]
+    rows = [("", side, keys, *_flattened(found)) for side, keys, found in zip(first["side"], first["keys"], best)]
     return pd.DataFrame(rows, columns=CANDIDATE_COLUMNS)
 
 

@@ -16,6 +16,7 @@ import numpy as np
 import pandas as pd
 from threadpoolctl import threadpool_limits
 
+from .._base.array_rows import ArrayRows
 from .._base.cache import array_hash
 from .._base.identity import hash_text
 from .._base.logs import LOGGER, Progress
@@ -133,7 +134,7 @@ class ReferenceShards:
         if opened is None or opened[0] != number:
             features = open_features(*self.files[number], verify=self._is_checked_whole and number not in self._verified)
             if not self._is_checked_whole:
-                features = replace(features, arrays=[self.array(number)])
+                features = replace(features, arrays=[ArrayRows(self.files[number][1], stays_open=True)])
             self._verified.add(number)
             self._computed_by = same_provenance([self._computed_by, features.provenance], str(self.files[number][1]))
             opened = self._open[thread] = (number, features)

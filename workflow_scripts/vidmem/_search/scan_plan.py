@@ -16,7 +16,7 @@ class ScanPlan(NamedTuple):
         is_large: whether a scan takes minutes or more. Queries then wait for each other, so that few scans serve them all.
         threads: shards that are scanned at once.
         folder: where scans save their progress, so that a killed job goes on; None for nowhere.
-        code: a digest of the job's code. Progress that other code has saved is ignored.
+        code: a digest of the job's code and parameters. Progress that other code has saved is ignored.
         motion: answers a MotionRequest in place of a scan, or gives None; see motion_slices.py.
     """
 

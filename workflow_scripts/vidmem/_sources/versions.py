@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cache, lru_cache
 
 import numpy as np
@@ -24,8 +24,9 @@ from .relations import MIN_ALIKE_SCORE, Link, link_between
 from .table import Sources, Versions
 
 SEARCH_DEPTH = 128
-DEPTH_FACTOR = 8
 """Nearest neighbours among which versions are sought. The search goes deeper while over half of them are versions."""
+DEPTH_FACTOR = 8
+"""Each deeper search has so many times as many."""
 ITEMS_PER_SCAN = 512
 """Items whose neighbours one scan of the corpus finds."""
 MAX_TESTED_TAKES = 8
@@ -38,6 +39,10 @@ CROWD_TOLERANCE = 0.1
 """A deeper scan of a large corpus also serves the items whose neighbours lie at most so much farther off, in GSSCD."""
 KEPT_VIDEOS = 256
 """Items whose recordings stay open."""
+
+
+class _NeedsScan(Exception):
+    """The neighbours of the items in `args` are not known yet."""
 
 
 class VersionFinder:
@@ -56,6 +61,7 @@ class VersionFinder:
         self._known = dict(sources.versions)
         self._neighbours: dict[str, dict[str, float]] = {}
         self._deeper: dict[int, dict[str, dict[str, float]]] = {SEARCH_DEPTH: self._neighbours}
+        self._postpones = False
         self._stored: dict[str, ClipFeatures] = {}
         self._video = lru_cache(KEPT_VIDEOS)(self._open)
         self._grown = cache(self._grow)
@@ -67,9 +73,25 @@ class VersionFinder:
         self._scan(items - self._neighbours.keys())
         self._scan({take for item in items for take in self._takes(item, Versions((item,)))} - self._neighbours.keys())
 
-    def is_prepared(self, items: Iterable[str]) -> bool:
-        """Whether the neighbours of some items are known."""
-        return set(items) <= self._neighbours.keys()
+    def sharing_scans(self, tasks: Iterable[Callable[[], None]]) -> None:
+        """Run some tasks that ask about versions, with few scans of a large corpus.
+
+        A task that asks about an unprepared item is interrupted. It starts again after one scan has served all such tasks.
+        """
+        while tasks:
+            postponed = []
+            wanted: set[str] = set()
+            for task in tasks:
+                self._postpones = scan_plan().is_large
+                try:
+                    task()
+                except _NeedsScan as need:
+                    postponed.append(task)
+                    wanted.update(need.args)
+                finally:
+                    self._postpones = False
+            self.prepare(wanted)
+            tasks = postponed
 
     def shortlist(self, items: Sequence[str]) -> ReferenceShards:
         """Some items and those that resemble them. A further search for their neighbours then needs no scan of the corpus."""
@@ -140,6 +162,8 @@ class VersionFinder:
 
     def _scan(self, items: set[str]) -> None:
         names = sorted(items)
+        if names and self._postpones:
+            raise _NeedsScan(*names)
         for first in range(0, len(names), ITEMS_PER_SCAN):
             self._neighbours |= self._nearest(names[first : first + ITEMS_PER_SCAN], SEARCH_DEPTH)
 

@@ -14,6 +14,7 @@ from .._extract.indexing import as_set
 from .._metrics.registry import GSSCD, metric_of
 from .._search.content_search import exact_matches
 from .._search.references import ReferenceShards
+from .._search.scan_plan import scan_plan
 from .rivals import COMPARED_ITEMS
 
 CANDIDATE_COLUMNS = ["query", "reference", "query_frame", "reference_frame", "score"]
@@ -69,13 +70,15 @@ def with_rivals(
     names = scores.index[is_tested & (has_too_few | are_all_close)]
 
     depths = RIVAL_CANDIDATES * (1 + np.ceil(versions[names] / RIVAL_CANDIDATES).astype(int))  # few depths need few scans
+    shared_depths = depths.clip(lower=depths.max()) if scan_plan().is_large else depths
     scans = [
         look_up({name: keyframes_of(queries, name) for name in of_depth.index}, references, depth)
-        for depth, of_depth in depths.groupby(depths)
+        for depth, of_depth in depths.groupby(shared_depths)
     ]
     if not scans:
         return pairs
     further = pd.concat(scans, ignore_index=True)
+    further = further[further.groupby("query").cumcount() < further["query"].map(depths)]
     known = set(zip(pairs["query"], pairs["reference"]))
     is_new = np.array([pair not in known for pair in zip(further["query"], further["reference"])], bool)
     if not is_new.any():

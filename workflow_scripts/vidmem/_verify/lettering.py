@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
+from itertools import islice
 from typing import NamedTuple
 
 import cv2
@@ -15,6 +16,7 @@ from .._base.identity import video_of
 from .._datasets.recording import Recording, Recordings
 from .._extract.clip_features import ClipFeatures
 from .._search.references import ReferenceShards
+from .._search.scan_plan import scan_plan
 from ..errors import ClipError, VidmemError
 from .candidates import Match, keyframes_of
 from .rivals import TEMPLATE_ITEMS
@@ -25,6 +27,8 @@ MAX_EMPTY_LEVELS = 4.0
 """Grey levels of detail up to which a frame shows nothing at all, and is not searched."""
 MATCHES_PER_PLAIN_FRAME = 2
 """Training frames that are kept for each keyframe of a sample."""
+MAX_PLAIN_FRAMES = 10_000
+"""Plain frames of a large corpus that are searched. Each job decodes them, which takes a quarter of an hour for WebVid."""
 PLAIN_CLIPS_AT_ONCE = 64
 """Clips that are fetched together, which bounds the memory."""
 
@@ -48,12 +52,14 @@ def plain_pairs(
 
     Returns:
         The matches of each sample, the best first and templates last. Their `score` is 0, `fit` is the correlation,
-        and `sharing_items` counts the different training items that have the frame.
+        and `sharing_items` counts the different training items that have the frame. `doubt` says what was not searched.
     """
     samples = list(_plain_frames(names, queries, query_footage))
     if not samples:
         return {}
-    sources = list(_plain_training_frames(references, corpus_footage))
+    frames = _plain_training_frames(references, corpus_footage)
+    sources = list(islice(frames, MAX_PLAIN_FRAMES if scan_plan().is_large else None))
+    doubt = f"it is plain, and only {len(sources):,} of the plain training frames were searched" if next(frames, None) else ""
     if not sources:
         return {}
     details = np.array([source.detail.ravel() for source in sources])
@@ -71,6 +77,7 @@ def plain_pairs(
                 "reference_frame": sources[index].number,
                 "score": 0.0,
                 "sharing_items": sharing_items,
+                "doubt": doubt,
                 "fit": float(correlations[index]),
             }
             matches_of.setdefault(sample.name, []).append(match)

@@ -138,11 +138,12 @@ def _is_same_part(query: Query, match: Match, other: Match, margin: float) -> bo
 
 
 def _tested_row(query: Query, match: Match, verifier: Verifier, relations: Relations) -> dict:
-    """A match with its finding, or with the reason why its frames could not be read."""
+    """A match with its finding, or with the reason why it could not be tested in full."""
     finding = Finding(verified=False)
     reason = ""
     try:
         finding = _finding(query, match, verifier, relations)
+        reason = "" if finding.verified else match.get("doubt", "")
     except ClipError as error:
         reason = error.reason
     except VidmemError as error:

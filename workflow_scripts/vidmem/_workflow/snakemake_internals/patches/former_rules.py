@@ -24,6 +24,9 @@ def rename_rule_settings(workflow: Any) -> None:
     settings = workflow.resource_settings
     settings.overwrite_threads = present_settings(settings.overwrite_threads, _larger)
     settings.overwrite_resources = present_settings(settings.overwrite_resources, _larger_of_each)
+    if former := settings.overwrite_resources.get("calibrate_videos"):  # it searched the controls, on a partition with GPUs
+        site = {name: former[name] for name in former.keys() - {"mem_mb", "runtime"}}
+        settings.overwrite_resources.setdefault("search_controls", type(former)(site))
     if groups := workflow.group_settings:
         groups.overwrite_groups = present_settings(groups.overwrite_groups, lambda one, other: other)
 
