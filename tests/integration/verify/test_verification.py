@@ -15,6 +15,7 @@ from vidmem._extract.indexing import Describer, index_video
 from vidmem._pipeline.records import Queries, Search, Settings
 from vidmem._pipeline.search import search
 from vidmem._pipeline.verify import verify
+from vidmem._search.scan_plan import ScanPlan, scanning
 from vidmem._verify.grades import HELD_OUT, LEFT_OUT, OTHER_MOMENT
 from vidmem.errors import ClipError
 
@@ -174,6 +175,15 @@ def test_lettering_verifies_only_if_it_is_the_same(findings):
     training["year"] = lettering("Report of\nthe Harbour\nBoard for\nyear 2018")
     samples |= {"later": lettering("Report of\nthe Harbour\nBoard for\nyear 2013"), "compressed": compressed(training["year"])}
     assert verified(findings(samples, training)) == {"same": "mark", "compressed": "year"}
+
+
+def test_a_plain_sample_says_that_not_all_plain_frames_of_a_large_corpus_were_searched(findings, monkeypatch):
+    monkeypatch.setattr("vidmem._verify.lettering.MAX_PLAIN_FRAMES", 1)
+    training = {"a": lettering("Keep Calm\nand\nWater Ferns"), "b": lettering("Report of\nthe Harbour\nBoard for\nyear 2018")}
+    with scanning(ScanPlan(is_large=True)):
+        found = findings({"found": training["a"], "missed": training["b"]}, training)
+    assert verified(found) == {"found": "a"}
+    assert found["reason"].tolist() == ["", "it is plain, and only 1 of the plain training frames were searched"]
 
 
 @pytest.mark.parametrize("edit", EDITS)
