@@ -35,7 +35,8 @@ SHORTEST_S = 6
 LONGEST_S = 30
 MEMORIZED_CLIPS = 8
 UPLOADS = 7
-"""Uploads of each memorized clip. No cluster of fillers is as large, so curation should rank their captions first."""
+NEAR_CAPTIONS = 5
+"""Uploads of each memorized clip, and fillers with nearly its caption. So every signal of the curation ranks it high."""
 PLANTED = MEMORIZED_CLIPS * UPLOADS
 CLUSTER_EVERY = 100
 """Each run of so many numbers, except the first, begins with a cluster of two to six videos."""
@@ -86,6 +87,8 @@ def caption_of(number: int) -> str:
     """A stock caption. A fifth of the fillers form series of five, whose captions are equal or differ in a word."""
     if number < PLANTED:
         return _memorized()[number % MEMORIZED_CLIPS][1].caption
+    if number < PLANTED + MEMORIZED_CLIPS * NEAR_CAPTIONS:
+        return f"{caption_of(number % MEMORIZED_CLIPS)} {number}"
     series, place = divmod(number, 5)
     is_in_series = series % 5 == 3
     stream = random.Random(number - place if is_in_series else number)

@@ -50,6 +50,7 @@ def run_job(source: str, names: dict[str, Any]) -> None:
             return
         files.extract = resumed_shard.extract = extraction  # type: ignore[assignment]
     _scale_limits(job, run)
+    Path(job.output[0]).with_suffix(".kept.parquet").unlink(missing_ok=True)  # a repeated scan_motion would only copy it
     with Meter() as meter:
         exec(source, names)
     log = "".join(Path(path).read_text() for path in job.log if Path(path).exists())

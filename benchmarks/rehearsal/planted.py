@@ -9,7 +9,7 @@ import pandas as pd
 from vidmem._base.store import load_table
 
 from . import corpus
-from .runs import CORPUS, CURATED_MODEL, RESULTS
+from .runs import CORPUS, MODEL, RESULTS
 
 
 def found_copies(folder: Path) -> dict[str, int]:
@@ -17,9 +17,9 @@ def found_copies(folder: Path) -> dict[str, int]:
 
     A prompt that the curation has missed counts as not found.
     """
-    prompts = load_table(folder / RESULTS / f"prompts/{CURATED_MODEL}.parquet").set_index("prompt_id")
+    prompts = load_table(folder / RESULTS / f"prompts/{MODEL}.parquet").set_index("prompt_id")
     findings = load_table(folder / RESULTS / "findings.parquet")
-    findings = findings[(findings["set"] == f"generated-{CURATED_MODEL}") & (findings["kind"] == "content")]
+    findings = findings[(findings["set"] == f"generated-{MODEL}") & (findings["kind"] == "content")]
     found = set()
     for pair in findings[findings["memorized"]].itertuples():
         source = corpus.number_of(pair.source)

@@ -16,7 +16,7 @@ from . import ROOT, corpus
 
 PAPER = ROOT / "configs/paper-video.yaml"
 CORPUS = "webvid-laion"
-CURATED_MODEL = "modelscope"
+MODEL = "modelscope"
 LISTED_MODEL = "modelscope-laion"
 """The reference model stands for these two, which have the paper's two kinds of prompts. The second only lists them."""
 HELD_OUT_VIDEOS = 5000
@@ -90,7 +90,7 @@ class Design(NamedTuple):
 
 DESIGN = Design(
     Run("base", 1000, 0.002, shards=2),
-    Run("queries", 1000, 0.012, shards=2),
+    Run("queries", 1000, 0.01, shards=2),
     Run("features", 10_000, 0.002, shards=2),
     Run("rows", 100_000, 0.002, shards=10, is_thin=True),
     Run("more_rows", 1_000_000, 0.002, shards=100, is_thin=True),
@@ -116,7 +116,7 @@ def configuration(run: Run, videos: Path) -> dict:
         webvid["size"] = [run.side, run.side]
         config["flow"]["side"] = max(128, run.side)
 
-    config["models"] = _models(run, config["models"][CURATED_MODEL])
+    config["models"] = _models(run, config["models"][MODEL])
     config["curation"]["lists"][0]["path"] = "prompts.csv"
     config["detection"]["negatives"] = {"file": "negatives.csv", "count": 4}
     sections = load_schema(ROOT / "rules/schemas/config.schema.yaml")["properties"]
@@ -135,10 +135,10 @@ def _models(run: Run, paper: dict) -> dict[str, dict]:
     model |= {"corpus": CORPUS, "path": str(ROOT / model["path"]), "fps": corpus.FPS}
     frames = paper["prompts"]["limit"] * paper["samples"] * paper["frames"]
     limit = run.scaled(frames / (model["samples"] * model["frames"]))
-    return {
-        CURATED_MODEL: model | {"label": "Curated prompts", "prompts": paper["prompts"] | {"limit": limit}},
-        LISTED_MODEL: model | {"label": "Listed prompts", "prompts": {"file": "prompts.csv"}},
-    }
+    prompts = [paper["prompts"] | {"limit": limit}, {"file": "prompts.csv", "limit": limit}]
+    if run.is_thin:  # only a part of it is curated, which may lack the memorized clips
+        prompts.reverse()
+    return {name: model | {"label": name, "prompts": own} for name, own in zip((MODEL, LISTED_MODEL), prompts)}
 
 
 def _share_weights(link: Path, shared: Path) -> None:
@@ -168,7 +168,7 @@ def prepare(run: Run, home: Path) -> Path:
     unseen = range(corpus.FIRST_HELD_OUT, corpus.FIRST_ID)
     corpus.write_lists(folder / "member", videos, range(run.clips))
     corpus.write_lists(folder / "heldout", videos, unseen[: run.scaled(HELD_OUT_VIDEOS)])
-    prompts = config["models"][CURATED_MODEL]["prompts"]["limit"]
+    prompts = config["models"][MODEL]["prompts"]["limit"]
     corpus.write_prompts(folder / "prompts.csv", [*range(corpus.MEMORIZED_CLIPS), *unseen[::-5][:prompts]][:prompts])
     corpus.write_prompts(folder / "negatives.csv", unseen[HELD_OUT_VIDEOS::5][: config["detection"]["negatives"]["count"]])
     (folder / "listed.yaml").write_text(yaml.safe_dump(config, sort_keys=False))
