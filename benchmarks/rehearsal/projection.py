@@ -88,7 +88,7 @@ def scan_rates(measured: pd.DataFrame, design: Design) -> dict[str, np.ndarray]:
     jobs = measured[measured["run"].isin([run.name for run in design.full])]
     scans = pd.DataFrame([scan for own in jobs["scans"] for scan in own], columns=["kind", "queries", "rows", "seconds"])
     return {
-        kind: nnls(np.column_stack([own["rows"], own["rows"] * own["queries"]]), own["seconds"].to_numpy())[0]
+        kind: nnls(np.column_stack([np.ones(len(own)), own["queries"]]), own["seconds"] / own["rows"])[0]
         for kind, own in scans.groupby("kind")
     }
 

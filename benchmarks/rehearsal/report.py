@@ -12,6 +12,7 @@ from typing import NamedTuple
 import pandas as pd
 
 from vidmem._config.audit import MODEL_RULES, Audit
+from vidmem._workflow.sizing.table import cost_table
 
 from .jobs import is_synthetic
 from .projection import RuleModel, Target, role_of
@@ -89,7 +90,7 @@ def project_plan(plan: dict, models: Models, design: Design) -> pd.DataFrame:
             "gpu": job["gpu"] or 0,
             "job_h": (cost.serial_s + cost.scan_s / target.threads) / hour,
             "requested_h": (job["runtime"] or math.nan) / 60,
-            "job_gb": cost.memory_mb / 1000,
+            "job_gb": (cost.memory_mb + (cost_table()["cuda_mb"] if job["gpu"] else 0)) / 1000,
             "requested_gb": (job["mem_mb"] or math.nan) / 1000,
             "core_h": target.pieces * (cost.serial_s + cost.scan_s) / hour,
         }
