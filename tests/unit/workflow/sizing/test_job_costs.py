@@ -7,6 +7,7 @@ import pytest
 from sized_audits import films, paper_audit, sized
 from vidmem._extract.descriptors import DIMENSION
 from vidmem._metrics.registry import searched_metrics
+from vidmem._pipeline.curation.pooling import PROPOSALS
 from vidmem._video.keyframes import EVERY_S, FEWEST
 from vidmem._workflow.preflight.job_needs import Site, job_needs
 from vidmem._workflow.sizing import quantities
@@ -22,6 +23,7 @@ PARTITIONS = "cpu*|2-00:00:00|64000|32|(null)\nshort|30:00|64000|32|(null)\ngpu|
 def test_the_constants_are_those_of_the_library():
     assert (quantities.KEYFRAME_EVERY_S, quantities.FEWEST_SAMPLE_KEYFRAMES) == (EVERY_S, FEWEST)
     assert quantities.DIMENSION == DIMENSION
+    assert quantities.MOST_PROPOSALS == PROPOSALS
     for metric in ("ofs_k", "wofs_k", "cofs"):
         assert quantities.SEARCHED_MOTION_METRICS.get(metric, 2) == len(searched_metrics("motion", metric))
 

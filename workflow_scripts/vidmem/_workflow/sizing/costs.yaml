@@ -201,7 +201,7 @@ rules:
     {wildcard: corpus, split: block, when: [blocks], seconds: {job: 0.5, pooled * share: 3.2e-4}, memory_mb: {job: 1500}}
   link_clips:
     {wildcard: corpus, split: tile, when: [blocks],
-     seconds: {job: 0.5, pooled * pooled * share * compare_content: 0.7, pooled * share: 0.05},
+     seconds: {job: 0.5, pooled * pooled * share * compare_content: 0.7, pooled * proposals * share: 2.5e-5},
      memory_mb: {job: 4000}}
   cluster_corpus:
     {wildcard: corpus, threads: [2, 16], min_mb: 4000,

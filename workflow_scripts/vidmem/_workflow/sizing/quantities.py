@@ -22,6 +22,9 @@ SEARCHED_MOTION_METRICS = {"ofs_k": 1, "cofs": 3}
 """Configured metric -> number of the metrics that are searched with it; 2 for all others."""
 POOLED_KEYFRAMES = 32
 """Keyframes that a descriptor of the curation in blocks stands for, at most."""
+MOST_PROPOSALS = 2000
+PROPOSED_FRACTION = 0.02
+"""That descriptor proposes about this fraction of a corpus for a comparison of keyframes, up to MOST_PROPOSALS clips."""
 CONTROLS_PER_CLIP = 2.5
 """Controls of each video that controls.clips chooses: an edit, a content twin, and of every second one another speed."""
 FRAMES_PER_RESCORED_QUERY = 4
@@ -112,9 +115,10 @@ class Quantities:
 
     def _size_of_controls(self, corpus: str) -> SetSize:
         controls = self._config["controls"]
-        videos = self._audit.size_of(corpus).videos
-        edits = CONTROLS_PER_CLIP * min(controls["clips"], videos)
-        clips = edits + min(controls["twins"], videos) + controls["camera"] + controls["scenes"]
+        size = self._audit.size_of(corpus)
+        clips = CONTROLS_PER_CLIP * min(controls["clips"], size.videos) + min(controls["twins"], size.videos)
+        if size.images or size.origin != "lists":  # these controls are made of images
+            clips += controls["camera"] + controls["scenes"]
         frames = self._config["corpora"][corpus]["frames"]
         if self._audit.whole:
             frames = min(frames, max(8, 2 * self._config["motion"]["k"] + 2))
@@ -178,6 +182,7 @@ class Quantities:
             "shard_keyframes": size.keyframes / sharding.shards,
             "shard_pairs": size.pairs / sharding.shards,
             "pooled": pooled_descriptors(size),
+            "proposals": min(MOST_PROPOSALS, PROPOSED_FRACTION * size.clips),
             "slices": sharding.slices,
             "negatives": self._negatives(corpus),
             "samples": sum(samples.clips for samples in self._samples_of(corpus)),
