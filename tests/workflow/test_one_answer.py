@@ -14,11 +14,12 @@ from vidmem._base.store import load_table, save_csv, save_table
 from vidmem._config.completion import complete_config
 from vidmem._decide.table import judged
 from vidmem._report import corpus_counts
-from vidmem._report.clip_rows import training_clips
+from vidmem._report.clip_rows import save_training_clips, training_clips
 from vidmem._report.gate.comparison import compare_verdicts
 from vidmem._report.match_rows import matches_table
 from vidmem._report.pages import audit_page, rendering
 from vidmem._report.statement import save_verdict
+from vidmem._report.training_to_fix import clips_to_fix
 from workflow_helpers import smoke_config
 
 MODEL, LABEL = "tiny-text", "Tiny text-to-video"
@@ -104,12 +105,32 @@ def test_all_outputs_count_alike(audit, seed, monkeypatch):
     assert content["text"] in html.unescape(table)
 
 
-def test_a_large_corpus_lists_only_its_matched_items(audit, monkeypatch):
+def test_a_large_corpus_has_every_item_in_its_tables_and_the_matched_ones_on_its_page(audit, monkeypatch, tmp_path):
     folder, config, stored = audit
-    matched = stored.loc[(stored["set"] == f"generated-{MODEL}") & (stored["source"] != ""), "source"].iloc[0]
-    save_table(folder / "findings.parquet", stored[stored["set"].str.startswith("corpus-") | (stored["source"] == matched)])
-    every = training_clips(run_of(folder, config, folder))
+    matched = stored.loc[(stored["set"] == f"generated-{MODEL}") & stored["counted"], "source"].max()
+    is_kept = stored["set"].str.startswith("corpus-") | stored["counted"]
+    save_table(folder / "findings.parquet", drawn(stored, np.random.default_rng(0))[is_kept])
+    run = run_of(folder, config, folder)
+    save_csv(tmp_path / "clips.csv", every := training_clips(run))
+    assert len(every) == sum(corpus_counts.counts_of(run, "tiny").training.values())
+    assert every["clip_id"].is_monotonic_increasing
+
     monkeypatch.setattr(corpus_counts, "MAX_LISTED_ITEMS", 1)
-    listed = training_clips(run_of(folder, config, folder))
-    assert matched in set(listed["clip_id"]) < set(every["clip_id"])
-    assert listed.to_csv(index=False) == every[every["clip_id"].isin(listed["clip_id"])].to_csv(index=False)
+    monkeypatch.setattr("vidmem._report.clip_rows.PART_ROWS", 2)
+    monkeypatch.setattr("vidmem._base.store.CSV_PART_ROWS", 2)
+    monkeypatch.setattr("vidmem._base.packed.RUN_ITEMS", 3)
+    monkeypatch.setattr("vidmem._base.packed.BLOCK_ITEMS", 2)
+    found = save_training_clips(run, folder / "tables/clips.csv")
+    assert (folder / "tables/clips.csv").read_bytes() == (tmp_path / "clips.csv").read_bytes()
+    pd.testing.assert_frame_equal(load_table(folder / "tables/clips.parquet"), every)
+    no_duplicates = pd.DataFrame({"target": []})
+    assert 0 < len(found) < len(every)
+    pd.testing.assert_frame_equal(clips_to_fix(found, no_duplicates), clips_to_fix(every, no_duplicates))
+    assert run.table("clips", clip_ids={matched})["clip_id"].tolist() == [matched]
+    assert run.table("clips", clip_ids=set()).empty
+
+    monkeypatch.setattr(audit_page, "previews", lambda *_: ())
+    monkeypatch.setattr(rendering, "_LONGEST_JSON", 10**9)
+    audit_page.write_report(run, str(folder / "report.html"), "", 1)
+    on_page = json.loads(re.search(r'id="data">(.*?)</script>', (folder / "report.html").read_text(), re.S)[1])
+    assert matched in {clip["clip_id"] for clip in on_page["clips"]} < set(every["clip_id"])

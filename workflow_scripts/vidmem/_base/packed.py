@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import heapq
+import io
 import json
 import zlib
 from array import array
 from collections.abc import Iterable, Iterator
 from itertools import pairwise
-from typing import Any
+from typing import IO, Any
 
 RUN_ITEMS = 32_768
 """Items that are sorted as Python objects. Fewer than that are never compressed."""
@@ -17,16 +18,19 @@ BLOCK_ITEMS = 128
 
 
 class PackedSort:
-    """A merge sort whose runs are compressed in memory. It needs no scratch disk, and can be iterated more than once.
+    """A merge sort whose runs are compressed. It can be iterated more than once.
 
-    Items are strings, or lists of what JSON can hold.
+    Args:
+        items: strings, or lists of what JSON can hold.
+        scratch: a file for the runs, open for reading and writing. Without one, they stay in memory.
 
     >>> list(PackedSort([["b", 1], ["a", 2.5]]))
     [['a', 2.5], ['b', 1]]
     """
 
-    def __init__(self, items: Iterable[Any] = ()) -> None:
-        self._runs: list[list[bytes]] = []
+    def __init__(self, items: Iterable[Any] = (), scratch: IO[bytes] | None = None) -> None:
+        self._blocks = io.BytesIO() if scratch is None else scratch
+        self._runs: list[list[int]] = []
         self._unpacked: list[Any] = []
         self._count = 0
         self.extend(items)
@@ -37,24 +41,27 @@ class PackedSort:
             self._unpacked.append(item)
             self._count += 1
             if len(self._unpacked) == RUN_ITEMS:
-                self._runs.append(_pack(sorted(self._unpacked)))
+                self._runs.append(self._pack(sorted(self._unpacked)))
                 self._unpacked = []
 
     def __len__(self) -> int:
         return self._count
 
     def __iter__(self) -> Iterator[Any]:
-        return iter(heapq.merge(*map(_unpack, self._runs), sorted(self._unpacked)))
+        return iter(heapq.merge(*map(self._unpack, self._runs), sorted(self._unpacked)))
 
+    def _pack(self, items: list[Any]) -> list[int]:
+        """Store a run. Return where each of its blocks begins, and where the last one ends."""
+        offsets = [self._blocks.seek(0, io.SEEK_END)]
+        for first in range(0, len(items), BLOCK_ITEMS):
+            self._blocks.write(zlib.compress(json.dumps(items[first : first + BLOCK_ITEMS]).encode(), 1))
+            offsets.append(self._blocks.tell())
+        return offsets
 
-def _pack(items: list[Any]) -> list[bytes]:
-    blocks = (items[first : first + BLOCK_ITEMS] for first in range(0, len(items), BLOCK_ITEMS))
-    return [zlib.compress(json.dumps(block).encode(), 1) for block in blocks]
-
-
-def _unpack(run: list[bytes]) -> Iterator[Any]:
-    for block in run:
-        yield from json.loads(zlib.decompress(block))
+    def _unpack(self, offsets: list[int]) -> Iterator[Any]:
+        for first, end in pairwise(offsets):
+            self._blocks.seek(first)
+            yield from json.loads(zlib.decompress(self._blocks.read(end - first)))
 
 
 class Texts:

@@ -12,7 +12,7 @@ import io
 import json
 import os
 import time
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence, Set
 from contextlib import contextmanager, suppress
 from functools import lru_cache
 from itertools import chain
@@ -47,6 +47,8 @@ NO_ROOM = {errno.ENOSPC, errno.EDQUOT, errno.EFBIG}
 NOT_ALLOWED = {errno.EROFS, errno.EACCES, errno.EPERM}
 SMALL_TABLE_BYTES = 32_000
 """A process remembers the last tables up to this size by their content. A report loads the same clip tables many times."""
+CSV_PART_ROWS = 50_000
+"""Rows of a CSV file that are in memory together while it is filtered."""
 _JOB = {"recipe": ""}
 
 
@@ -337,22 +339,34 @@ def save_csv(path: Path | str, table: pd.DataFrame) -> None:
 
     Text that a spreadsheet would compute has an apostrophe before it, see formula_text.guard_text.
     """
+    write_atomic(path, lambda file: append_csv(file, path, table))
+
+
+def append_csv(file: BinaryIO, path: Path | str, table: pd.DataFrame) -> None:
+    """Write rows as save_csv does, into the open file that will be named `path`. An empty file gets the header first."""
     # The writer quotes a carriage return only if its lines end in one. Outside the quotes they are then taken away.
     guarded = _each_text(with_former_columns(path, table), guard_text)
-    parts = guarded.to_csv(index=False, float_format="%.6g", lineterminator="\r\n").split('"')
+    parts = guarded.to_csv(index=False, header=not file.tell(), float_format="%.6g", lineterminator="\r\n").split('"')
     text = '"'.join(part if place % 2 else part.replace("\r\n", "\n") for place, part in enumerate(parts))
-    write_atomic(path, lambda file: file.write(text.encode()))
+    file.write(text.encode())
 
 
-def load_csv(path: Path | str, **options: Any) -> pd.DataFrame:
+def load_csv(path: Path | str, *, clip_ids: Set[str] | None = None, **options: Any) -> pd.DataFrame:
     """A table of save_csv. Texts stay texts, whatever they say.
 
     Args:
+        clip_ids: keep only the rows with these values of `clip_id`. The file is then read in parts.
         options: see pandas.read_csv.
     """
     import pandas as pd
 
-    return _each_text(pd.read_csv(path, **({"keep_default_na": False} | options)), unguarded_text)
+    options = {"keep_default_na": False} | options
+    if clip_ids is None:
+        return _each_text(pd.read_csv(path, **options), unguarded_text)
+    cells = set(map(guard_text, clip_ids))
+    with pd.read_csv(path, chunksize=CSV_PART_ROWS, low_memory=False, **options) as parts:
+        kept = [part.take(np.flatnonzero([str(cell) in cells for cell in part["clip_id"].tolist()])) for part in parts]
+    return _each_text(stacked(kept), unguarded_text)
 
 
 def _each_text(table: pd.DataFrame, change: Callable[[str], str]) -> pd.DataFrame:

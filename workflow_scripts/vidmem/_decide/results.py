@@ -222,7 +222,7 @@ class Results:
         """A table of the folder tables, as another job saved it. Names stay strings, even if they look like numbers.
 
         Args:
-            options: see pandas.read_csv.
+            options: see load_csv.
         """
         dtype = options.pop("dtype", {})
         if isinstance(dtype, dict):

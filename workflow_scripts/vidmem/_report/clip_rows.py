@@ -2,23 +2,28 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Iterator, Mapping
+from itertools import islice
+from pathlib import Path
+from tempfile import TemporaryFile
+from typing import IO, Any, BinaryIO
 
 import numpy as np
 import pandas as pd
 
 from .._base.clip_table import REFERENCE_SPLITS
-from .._base.store import stacked
+from .._base.packed import PackedSort
+from .._base.shards import load_shards
+from .._base.store import append_csv, save_table_parts, stacked, writing
 from .._datasets.samples.provenance import file_of
 from .._decide.results import Results
-from .._extract.clip_features import ClipFeatures, motion_features
+from .._extract.clip_features import ClipFeatures, open_features
 from .._metrics.motion_comparison import verdict_filter
 from .._metrics.motion_rule import MotionRule
-from .._metrics.natural_motion import natural_windows
 from .._metrics.registry import KINDS, OWN, REGIONS
-from .._pipeline.decide import findings_of, matched_clips
+from .._pipeline.decide import findings_of
+from .._search.exact_motion import why_left_out
 from .clip_counts import is_clip
-from .corpus_counts import counts_of
 from .match_rows import training_file
 
 ABOUT = ["clip_id", "corpus", "source", "split", "file", "start_s", "caption", "copies", "status", "reason"]
@@ -27,47 +32,87 @@ FOUND = [
     "generated_frame", "generated_s", "view",
 ]  # fmt: skip
 COLUMNS = [*ABOUT, *(f"{kind}_{name}" for kind in KINDS for name in (*FOUND, "times")), "answer"]
-FLOWS_AT_ONCE = 5000
-"""Clips whose flow measures are in memory together."""
+PART_ROWS = 50_000
+"""Rows of the table that are in memory together."""
 
 
 def training_clips(run: Results) -> pd.DataFrame:
-    """A row for every clip of every corpus that models are compared with; see training_rows and CorpusCounts.is_listed."""
-    return pd.concat([_clips_of(run, corpus) for corpus in run.corpora], ignore_index=True)
+    """A row for every clip of every corpus that models are compared with, all in memory; see training_rows."""
+    return stacked([rows for corpus in run.corpora for rows in _parts_of(run, corpus)])
 
 
-def _clips_of(run: Results, corpus: str) -> pd.DataFrame:
+def save_training_clips(run: Results, path: Path) -> pd.DataFrame:
+    """Save the table of training_clips part by part: as CSV, and beside it as Parquet, whose texts are not escaped.
+
+    Returns:
+        The rows of the clips that are flagged, copied or memorized.
+    """
+    found = []
+
+    def written_parts(file: BinaryIO) -> Iterator[pd.DataFrame]:
+        for corpus in run.corpora:
+            with TemporaryFile(dir=path.parent) as scratch:  # a node's own temporary folder may be small, or in memory
+                for rows in _parts_of(run, corpus, scratch):
+                    append_csv(file, path, rows)
+                    signs = rows.filter([*(f"{kind}_verdict" for kind in KINDS), "content_verified", "content_memorized"])
+                    found.append(rows.take(np.flatnonzero(signs.any(axis=1))))
+                    yield rows
+
+    with writing(path) as file:
+        save_table_parts(path.with_suffix(".parquet"), written_parts(file))
+    return stacked(found)
+
+
+def _parts_of(run: Results, corpus: str, scratch: IO[bytes] | None = None) -> Iterator[pd.DataFrame]:
+    """Yield the rows of a corpus in one or more parts, ordered by clip id. For `scratch`, see PackedSort."""
     models = run.models_on(corpus)
     made = pd.concat([run.clips(f"generated-{name}").assign(model=name) for name in models])
     findings = stacked([findings_of(run, f"generated-{name}").assign(model=name) for name in models])
     metrics, limits = {kind: run.settings[kind]["metric"] for kind in run.kinds}, run.thresholds(corpus)
     pairs = {kind: _pairs_of_sources(findings, kind) for kind in KINDS}
-    shards = run.clip_shards(f"corpus-{corpus}")
-    if counts_of(run, corpus).is_listed:
-        training = shards.where(lambda clips: is_clip(clips) & clips["split"].isin(REFERENCE_SPLITS))
-    else:
-        training = matched_clips(run, corpus)
-    unscored = training[~training["clip_id"].isin(pairs["motion"]["clip_id"])]
-    motion = run.settings["motion"]
-    motionless: dict[str, str] = {}
-    for first in range(0, len(unscored), FLOWS_AT_ONCE):  # the rows are in the order of the shards
-        clips = unscored[first : first + FLOWS_AT_ONCE]
-        flows = run.features(f"corpus-{corpus}", "motion", clips.loc[clips["count"] != 1, "clip_id"])
-        motionless |= without_motion(clips, flows, MotionRule(motion["k"], filter=verdict_filter(motion)))
-    rows = training_rows(training, made, pairs, {kind: limits[metrics[kind]] for kind in KINDS}, motionless)
+    counts = {}
     if run.files("verified/*"):  # programs for releases declare none
-        copies = pairs["content"].loc[pairs["content"]["verified"], "clip_id"].value_counts()
-        rows["content_verified"] = rows["clip_id"].map(copies).fillna(0).astype(int)
-        memorized = pairs["content"].loc[pairs["content"]["memorized"], "clip_id"].value_counts()
-        rows["content_memorized"] = rows["clip_id"].map(memorized).fillna(0).astype(int)
-        rows["answer"] = [
-            clip_answer(row | {"motionless": motionless.get(row["clip_id"], "")}) for row in rows.to_dict("records")
-        ]
-    if REGIONS not in metrics:
-        return rows
-    return with_parts(
-        rows, pd.concat([run.scores(f"generated-{name}").assign(model=name) for name in models]), metrics[REGIONS]
-    )
+        for name in ("verified", "memorized"):
+            counts[f"content_{name}"] = pairs["content"].loc[pairs["content"][name], "clip_id"].value_counts()
+    for items in _sorted_parts(_items_by_shard(run, corpus, set(pairs["motion"]["clip_id"])), scratch):
+        rows = _with_matches(items, made, pairs, {kind: limits[metrics[kind]] for kind in KINDS})
+        for column, by_id in counts.items():
+            rows[column] = rows["clip_id"].map(by_id).fillna(0).astype(int)
+        rows = _with_answers(rows)[[*COLUMNS, *counts]]
+        if REGIONS in metrics:
+            scores = pd.concat([run.scores(f"generated-{name}").assign(model=name) for name in models])
+            rows = with_parts(rows, scores, metrics[REGIONS])
+        yield rows
+
+
+def _items_by_shard(run: Results, corpus: str, scored: set[str]) -> Iterator[pd.DataFrame]:
+    """Yield a table of _training_items for each shard. `scored` has the ids of the clips with a match by motion."""
+    motion = run.settings["motion"]
+    rule = MotionRule(motion["k"], filter=verdict_filter(motion))
+    files = load_shards(run.file(f"data/corpus-{corpus}/shards-motion.json"))
+    for clips, array, measures in zip(files["clips"], files["flows"], files["pairs"], strict=True):
+        flows = open_features(clips, array, measures, verify=False)  # no flow field is read
+        reasons = without_motion(flows.clips, flows, rule)
+        motionless = {name: reason for name, reason in reasons.items() if name not in scored}
+        yield _training_items(flows.clips[is_clip(flows.clips)], motionless)
+
+
+def _sorted_parts(tables: Iterable[pd.DataFrame], scratch: IO[bytes] | None) -> Iterator[pd.DataFrame]:
+    """Yield the rows of one or more tables by clip id, PART_ROWS at a time. Rows with one id keep their order."""
+    by_id = PackedSort(scratch=scratch)
+    for table in tables:
+        numbered = enumerate(zip(table["clip_id"].tolist(), _cells(table)), len(by_id))
+        by_id.extend([clip_id, place, row] for place, (clip_id, row) in numbered)
+    if not by_id:
+        yield table
+    rows = (row for _, _, row in by_id)
+    while part := list(islice(rows, PART_ROWS)):
+        yield pd.DataFrame(part, columns=table.columns)
+
+
+def _cells(table: pd.DataFrame) -> Iterator[tuple[Any, ...]]:
+    """The rows as Python's values. `itertuples` and `to_dict` would fetch each string from Arrow by itself."""
+    return zip(*(column.tolist() for _, column in table.items()))
 
 
 def _pairs_of_sources(findings: pd.DataFrame, kind: str) -> pd.DataFrame:
@@ -129,11 +174,15 @@ def without_motion(training: pd.DataFrame, flows: ClipFeatures, rule: MotionRule
     """
     still = training["count"] == 1
     reasons = dict.fromkeys(training.loc[still, "clip_id"], "it is a still image and has no motion")
-    for clip_id in training.loc[~still, "clip_id"]:
-        windows = natural_windows(motion_features(flows.table_of([clip_id])), rule.k, rule.filter)
-        if not len(windows):
+    videos = training.loc[~still, "clip_id"].tolist()
+    spans = (flows.spans.get(clip_id, (0, 0, 0)) for clip_id in videos)
+    counts = np.array([last - first for _, first, last in spans], np.int64)
+    owners = np.repeat(np.arange(len(videos)), counts)
+    moving = np.bincount(owners[why_left_out(counts, flows.measures_of(videos), rule) == ""], minlength=len(videos))
+    for clip_id, n_pairs, n_moving in zip(videos, counts.tolist(), moving.tolist()):
+        if n_pairs < rule.k:
             reasons[clip_id] = "it is too short for a motion score"
-        elif (windows != "").all() and rule.filter.sides in ("either", "reference"):
+        elif not n_moving and rule.filter.sides in ("either", "reference"):
             reasons[clip_id] = "it has no motion other than camera motion"
     return reasons
 
@@ -154,28 +203,49 @@ def training_rows(
     Returns:
         Table of COLUMNS, ordered by clip id. Captions, prompts and files are untrusted.
     """
-    rows = training[training["split"].isin(REFERENCE_SPLITS)].sort_values("clip_id").reset_index(drop=True)
-    files = [training_file(text) for text in rows["provenance"]]
+    items = _training_items(training, motionless).sort_values("clip_id")
+    return _with_answers(_with_matches(items, made, pairs, thresholds))[COLUMNS]
+
+
+def _training_items(clips: pd.DataFrame, motionless: Mapping[str, str]) -> pd.DataFrame:
+    """The training items of a clip table, with the columns ABOUT, fps and motionless."""
+    rows = clips[clips["split"].isin(REFERENCE_SPLITS)]
+    files = [training_file(text) for text in rows["provenance"].tolist()]
     rows = rows.assign(corpus=rows["set"].str.removeprefix("corpus-"), file=[name for name, _ in files])
     rows["start_s"] = [start for _, start in files]
+    rows["motionless"] = [motionless.get(clip_id, "") for clip_id in rows["clip_id"].tolist()]
+    return rows[[*ABOUT, "fps", "motionless"]]
+
+
+def _with_matches(
+    items: pd.DataFrame, made: pd.DataFrame, pairs: Mapping[str, pd.DataFrame], thresholds: Mapping[str, float]
+) -> pd.DataFrame:
+    """Rows of _training_items with the nearest sample by each kind; see training_rows."""
+    rows = items.reset_index(drop=True)
     about = made.set_index(["model", "clip_id"])
     for kind in KINDS:
         found = nearest_generated(pairs[kind]).set_index("clip_id").reindex(rows["clip_id"]).reset_index(drop=True)
         keys = pd.MultiIndex.from_frame(found[["model", "generated"]])
         clip = about.reindex(keys).reset_index(drop=True)
-        rows[f"{kind}_score"], rows[f"{kind}_threshold"] = found["score"], thresholds[kind]
+        rows[f"{kind}_score"], rows[f"{kind}_threshold"] = found["score"].astype(float), thresholds[kind]
         rows[f"{kind}_verdict"] = _flagged(found, thresholds[kind])
         rows[f"{kind}_times"] = rows["clip_id"].map(times_replayed(pairs[kind], thresholds[kind])).fillna(0).astype(int)
         for name in ("model", "generated", "view"):
             rows[f"{kind}_{name}"] = found[name].fillna("")
-        rows[f"{kind}_generated_file"] = [file_of(text) if isinstance(text, str) else "" for text in clip["provenance"]]
+        rows[f"{kind}_generated_file"] = [
+            file_of(text) if isinstance(text, str) else "" for text in clip["provenance"].tolist()
+        ]
         rows[f"{kind}_prompt"] = clip["caption"].fillna("")
         for side, name in (("training", "reference_frame"), ("generated", "query_frame")):
             rows[f"{kind}_{side}_frame"] = found[name].fillna(-1).astype(int)
         rows[f"{kind}_training_s"] = rows["start_s"] + _seconds(found["reference_frame"], rows["fps"])
         rows[f"{kind}_generated_s"] = _seconds(found["query_frame"], clip["fps"])
-    rows["motionless"] = rows["clip_id"].map(lambda clip_id: motionless.get(clip_id, ""))
-    return rows.assign(answer=[clip_answer(row) for row in rows.to_dict("records")])[COLUMNS]
+    return rows
+
+
+def _with_answers(rows: pd.DataFrame) -> pd.DataFrame:
+    columns = rows.columns.tolist()
+    return rows.assign(answer=[clip_answer(dict(zip(columns, row))) for row in _cells(rows)])
 
 
 def _seconds(frames: pd.Series, fps: pd.Series) -> pd.Series:

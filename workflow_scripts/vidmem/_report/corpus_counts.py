@@ -10,7 +10,7 @@ from .._decide.results import Results
 from .clip_counts import Unusable, clips_to_compare, is_clip
 
 MAX_LISTED_ITEMS = 100_000
-"""Items of a corpus up to which the outputs may have a row for each."""
+"""Items of a corpus up to which the page and corpus_status.csv may have a row for each."""
 
 
 class CorpusCounts:
@@ -47,7 +47,7 @@ class CorpusCounts:
 
     @property
     def is_listed(self) -> bool:
-        """Whether tables/clips.csv and the page have every training item, and not only those that a search has kept."""
+        """Whether the page has every training item, and not only the matches of samples."""
         return sum(self.training.values()) <= MAX_LISTED_ITEMS
 
 

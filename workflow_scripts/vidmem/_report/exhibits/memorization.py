@@ -5,20 +5,20 @@ from __future__ import annotations
 import textwrap
 from collections.abc import Mapping
 from dataclasses import replace
+from pathlib import Path
 from typing import Any
 
 import matplotlib.pyplot as plt
 import numpy as np
 import pandas as pd
 
-from ..._base.store import save_csv, save_table
 from ..._base.text import as_stated
 from ..._decide.table import scored_rows
 from ..._metrics.registry import KINDS
 from ..._pipeline.decide import FINDINGS, findings_of
 from ..._pipeline.duplicate_groups import groups_of
 from ..._search.scores import VerdictRule
-from ..clip_rows import training_clips
+from ..clip_rows import save_training_clips
 from ..match_rows import matches_table
 from ..phrases import BASELINE
 from ..rate_tables import copies_rows, shares
@@ -50,10 +50,8 @@ def make(run: Run) -> None:
         run.save_table("matches", matches_table(run))
     if "tables/versions.csv" in run.outputs:
         run.save_table("versions", versions_table(run))
-    training = training_clips(run)
-    save_csv(run.made("tables/clips.csv"), training)
-    save_table(run.made("tables/clips.csv").removesuffix(".csv") + ".parquet", training)  # its texts are as they were
-    run.save_table("training_to_fix", _items_to_fix(run, training))
+    found = save_training_clips(run, Path(run.made("tables/clips.csv")))
+    run.save_table("training_to_fix", _items_to_fix(run, found))
     run.draw("fig6_score_distributions", lambda: scores_figure(run))
     run.draw("fig9_copies", lambda: copies_figure(copies))
     run.draw("fig13_training_steps", lambda: training_figure(whole, checkpoints_of(run.models)))

@@ -84,7 +84,11 @@ def write_report(run: Run, page: str, folder: str, threads: int) -> None:
     for row in rows:
         if name := names.get((row["model"], row["id"])):
             row["name"] = name
-    training = training_with_names(run.table("clips", na_values={f"{kind}_score": "" for kind in KINDS}), names)
+    counts = [counts_of(run, corpus) for corpus in run.corpora]
+    is_listed = all(one.is_listed for one in counts)
+    matched = None if is_listed else {source for name in made for source in findings_of(run, name)["source"].tolist()}
+    training = run.table("clips", clip_ids=matched, na_values={f"{kind}_score": "" for kind in KINDS})
+    training = training_with_names(training, names)
     verdict = verdict_with_names(json.loads(Path(run.file("verdict.json")).read_text(encoding="utf-8")), names)
     to_fix = with_names(run.table("training_to_fix"), names, "model", "generated", "generated_file")
     to_fix = _one_version_each(run, to_fix)
@@ -97,8 +101,6 @@ def write_report(run: Run, page: str, folder: str, threads: int) -> None:
     matches = with_names(matches, names, "model", "generated_id", "generated_file")
     add_places(rows, matches)
     add_wofs(run, rows)
-    counts = [counts_of(run, corpus) for corpus in run.corpora]
-    is_listed = all(one.is_listed for one in counts)
     clips = page_rows.clip_records(training if is_listed else _matched_items(training, rows))
     add_files(run, rows, clips, Path(page))
     pairs = in_review_order(rows)[: config["report"]["pairs"]]

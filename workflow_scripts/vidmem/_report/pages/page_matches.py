@@ -161,7 +161,8 @@ def shown_pairs(run: Run, pairs: Sequence[tuple[Row, str, Row]]) -> Iterator[Sho
         flows = flows_of(name, clip_id) if with_flow else None
         return Side(video, start_s, speed, flows, encoder if with_flow else None)
 
-    starts = {row.clip_id: row.start_s for row in run.table("clips", usecols=["clip_id", "start_s"]).itertuples()}
+    played = run.table("clips", clip_ids={match["match"] for _, _, match in pairs}, usecols=["clip_id", "start_s"])
+    starts = {row.clip_id: row.start_s for row in played.itertuples()}
     for row, kind, match in (pair for pair in pairs if "span" in pair[2]):
         sets = f"corpus-{run.models[row['model']]['corpus']}", f"generated-{row['model']}"
         source_s, sample_s, length_s, speed = match["span"]
