@@ -108,9 +108,10 @@ def test_all_outputs_count_alike(audit, seed, monkeypatch):
 def test_a_large_corpus_has_every_item_in_its_tables_and_the_matched_ones_on_its_page(audit, monkeypatch, tmp_path):
     folder, config, stored = audit
     matched = stored.loc[(stored["set"] == f"generated-{MODEL}") & stored["counted"], "source"].max()
-    is_kept = stored["set"].str.startswith("corpus-") | stored["counted"]
-    save_table(folder / "findings.parquet", drawn(stored, np.random.default_rng(0))[is_kept])
+    save_table(folder / "findings.parquet", judged(stored.assign(reaches_threshold=stored["source"] == matched)))
     run = run_of(folder, config, folder)
+    save_verdict(run, folder / "verdict.json", folder / "statement.md")
+    save_csv(folder / "tables/matches.csv", matches_table(run))
     save_csv(tmp_path / "clips.csv", every := training_clips(run))
     assert len(every) == sum(corpus_counts.counts_of(run, "tiny").training.values())
     assert every["clip_id"].is_monotonic_increasing

@@ -248,7 +248,9 @@ rules:
   show_labels: &exhibit {min_mb: 3000, seconds: *table_s, memory_mb: *table_mb}
   show_validation: {<<: *exhibit, seconds: {<<: *table_s, job: 1.7}}
   show_calibration: {<<: *exhibit, seconds: {<<: *table_s, job: 3.4}}
-  show_memorization: {<<: *scanning, seconds: {<<: *table_s, job: 3.4, corpus_keyframes * large * compare_content: 1800}}
+  show_memorization:  # the time for a clip is assumed; the rates for pairs are those of show_corpus
+    {<<: *scanning, memory_mb: {<<: *scan_mb, shard_pairs: 4.0e-4},
+     seconds: {job: 3.4, corpus_clips: 1.5e-4, corpus_pairs: 4.0e-7, corpus_keyframes * large * compare_content: 1800}}
   show_matches: {<<: *exhibit, seconds: {<<: *table_s, job: 5.7}}
   show_detection: {min_mb: 3000, seconds: {job: 0.6}}
   show_regions: {<<: *exhibit, when: [regions]}
@@ -263,4 +265,4 @@ rules:
   explain_figure: {when: [on_request]}
   write_content: {<<: *scanning, when: [whole], seconds: {job: 1.7, corpus_clips: 7.0e-5}}
   write_verdict: {seconds: {job: 1.7, corpus_clips: 7.0e-5, corpus_pairs: 7.0e-8}, memory_mb: *table_mb}
-  write_report: {threads: [2, 2], seconds: {<<: *table_s, job: 9.1}, memory_mb: *table_mb}
+  write_report: {threads: [2, 2], seconds: {job: 9.1, corpus_clips: 4.5e-5}, memory_mb: *table_mb}  # assumed for a clip
