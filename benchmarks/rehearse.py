@@ -19,7 +19,7 @@ import pandas as pd
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "workflow_scripts"))
 
-from rehearsal import login, planted, report
+from rehearsal import login, planted, report, threads
 from rehearsal.launch import snakemake
 from rehearsal.projection import fit_models, load_measurements, scan_rates
 from rehearsal.runs import DESIGN, LISTED_MODEL, RESULTS, Design, Run, prepare
@@ -58,7 +58,8 @@ def summarize(design: Design, home: Path) -> bool:
     """Print and save the results of the finished runs. Return whether all limits hold."""
     measured = load_measurements(home, design)
     models = fit_models(measured, design)
-    projection = report.project_plan(login.plan_of_paper(home / "plan"), models, design)
+    thread_mb = threads.thread_mb(home / design.features.name)
+    projection = report.project_plan(login.plan_of_paper(home / "plan"), models, design, thread_mb)
     predictions = report.compare_predictions(measured, models, design.check, estimate(design.check, home))
     commands = login.measure_commands(home / "login", home / design.more_rows.name)
     copies = planted.found_copies(home / design.features.name)
@@ -71,7 +72,8 @@ def summarize(design: Design, home: Path) -> bool:
         save_csv(home / f"{name}.csv", table)
         print(f"\n{home / name}.csv\n{table.to_string(index=False, na_rep='', float_format=_rounded)}")
     rates = {kind: {"read_s": read, "compare_s": compare} for kind, (read, compare) in scan_rates(measured, design).items()}
-    save_json(home / "summary.json", {"runs": [*map(asdict, design)], "scans": rates, "limits": limits.to_dict("records")})
+    summary = {"runs": [*map(asdict, design)], "scans": rates, "thread_mb": thread_mb}
+    save_json(home / "summary.json", summary | {"limits": limits.to_dict("records")})
     return all(check.holds for check in checks)
 
 

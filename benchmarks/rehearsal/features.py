@@ -109,7 +109,8 @@ def write_thin_shard(job: Any, extraction: SyntheticExtraction) -> None:
         clips = load_table(job.input.clips)
         numbers = clips["clip_id"].map(corpus.number_of)
         has_flow = (numbers < corpus.PLANTED) | (numbers >= corpus.FIRST_HELD_OUT) | (numbers % THIN_FLOW_EVERY == 0)
-        videos = (Video(row, Recording.of_provenance(row["provenance"])) for row in clips[has_flow].to_dict("records"))
+        rows = clips[has_flow].to_dict("records")
+        videos = (Video(row, footage) for row in rows if (footage := Recording.of_provenance(row["provenance"])))
     save_shard(extraction(videos, settings, kinds_in(paths)), settings, paths)
 
 

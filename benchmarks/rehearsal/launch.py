@@ -87,7 +87,7 @@ def _save_plan() -> None:
         jobs = [_planned(job) for job in workflow.dag.jobs if job.is_script]
         Path("plan.json").write_text(json.dumps({"config": workflow.config, "jobs": jobs}))
 
-    Invocation.is_for_cluster = True
+    Invocation.is_for_cluster = True  # type: ignore[assignment,method-assign]
     Workflow.execute = execute_and_save
 
 

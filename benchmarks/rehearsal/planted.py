@@ -19,7 +19,7 @@ def found_copies(folder: Path) -> dict[str, int]:
     """
     prompts = load_table(folder / RESULTS / f"prompts/{MODEL}.parquet").set_index("prompt_id")
     findings = load_table(folder / RESULTS / "findings.parquet")
-    findings = findings[(findings["set"] == f"generated-{MODEL}") & (findings["kind"] == "content")]
+    findings = findings[(findings["role"] == "sample") & (findings["kind"] == "content")]
     found = set()
     for pair in findings[findings["memorized"]].itertuples():
         source = corpus.number_of(pair.source)

@@ -29,6 +29,8 @@ class Target(NamedTuple):
         query_share: see Run; of all jobs that share its work.
         pieces: number of these jobs.
         models: in the audit.
+        thread_mb: memory of each further thread of a scan.
+        shown_share: the share of the queries that the report shows.
     """
 
     clips: float
@@ -38,6 +40,8 @@ class Target(NamedTuple):
     pieces: int = 1
     threads: int = 1
     models: int = 1
+    thread_mb: float = 0.0
+    shown_share: float = 1.0
 
 
 class Cost(NamedTuple):
@@ -107,7 +111,6 @@ class RuleModel:
         jobs = jobs.assign(
             reading_s=[sum(rates[kind][0] * rows for kind, _, rows, _ in own) for own in jobs["scans"]],
             comparing_s=[sum(rates[kind][1] * rows * queries for kind, queries, rows, _ in own) for own in jobs["scans"]],
-            unscanned_s=jobs["rest_s"] + jobs["pixels_s"],
         )
         self._largest = jobs.groupby("run").max(numeric_only=True)
 
@@ -132,7 +135,8 @@ class RuleModel:
             share = self._design.base.query_share
         repeats = target.models if self._split == "audit" else 1
         scan_s = self._scan_s(own_clips, share)
-        serial_s = self._serial_s(own_clips, share)
+        pixel_share = min(share, target.shown_share) if self._split == "audit" else share
+        serial_s = self._serial_s(own_clips, share) + self._by_queries("pixels_s", pixel_share)
         return Cost(repeats * scan_s, repeats * serial_s, self._memory_mb(target, own_clips, repeats * share))
 
     @property
@@ -167,14 +171,14 @@ class RuleModel:
     def _serial_s(self, clips: float, share: float) -> float:
         base = self._design.base
         small, large = self._design.thin
-        fixed = self.measured("import_s", base) + self.measured("unscanned_s", base)
+        fixed = sum(self.measured(column, base) for column in ("import_s", "pixels_s", "rest_s"))
         of_features = self._by_clips("rest_s", base, self._design.features, clips)
         if self._split == "tile":
             return fixed + of_features + self.measured("rest_s", large) * (clips / self._clips(large)) ** 2
         of_tables = self._by_clips("rest_s", small, large, clips)
         if self.growth() > 1:
             of_tables = self.measured("rest_s", large) * (clips / self._clips(large)) ** self.growth()
-        return fixed + self._by_queries("unscanned_s", share) + max(of_features, of_tables)
+        return fixed + self._by_queries("rest_s", share) + max(of_features, of_tables)
 
     def _memory_mb(self, target: Target, clips: float, share: float) -> float:
         base, many, features = self._design.full
@@ -184,12 +188,12 @@ class RuleModel:
             return max(fixed + self._by_clips("memory_mb", base, features, clips), self.measured("memory_mb", large))
         of_tables = self._rise("memory_mb", base, small) + self._by_clips("memory_mb", small, large, clips)
         of_shard = self._rise("memory_mb", base, features) * target.shard_clips / (features.shard_clips - base.shard_clips)
-        open_shards = target.threads if self._largest["scan_s"].any() else 1
+        of_threads = (target.threads - 1) * target.thread_mb if self._largest["scan_s"].any() else 0
         if self._split == "audit":  # figures and pages show a limited number of pairs, and only the tables grow on
             of_queries = self._rise("memory_mb", base, many) + TABLE_COPIES * self._by_queries("tables_mb", share)
         else:
             of_queries = self._by_queries("memory_mb", share)
-        return fixed + of_tables + open_shards * of_shard + of_queries
+        return fixed + of_tables + of_shard + of_threads + of_queries
 
 
 def fit_models(measured: pd.DataFrame, design: Design) -> dict[tuple[str, str], RuleModel]:

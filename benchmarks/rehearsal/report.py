@@ -16,7 +16,7 @@ from vidmem._workflow.sizing.table import cost_table
 
 from .jobs import is_synthetic
 from .projection import RuleModel, Target, role_of
-from .runs import CORPUS, Design, Run
+from .runs import CORPUS, MODEL, Design, Run
 
 Models = Mapping[tuple[str, str], RuleModel]
 DOWNLOADS = ("fetch_weights", "convert_model")
@@ -62,12 +62,17 @@ def _jobs_on_webvid(plan: dict) -> Iterator[tuple[dict, Target]]:
             groups[job["rule"], *subject.values()].append(job)
     clips = audit.size_of(CORPUS).items
     target = Target(clips, clips / audit.shard_count(CORPUS), clips / audit.blocks_of(CORPUS), models=len(audit.models))
+    model = audit.model(MODEL)
+    target = target._replace(shown_share=audit.config["report"]["pairs"] / (model["prompts"]["limit"] * model["samples"]))
     for jobs in groups.values():
         yield jobs[0], target._replace(pieces=len(jobs), threads=jobs[0]["threads"])
 
 
-def project_plan(plan: dict, models: Models, design: Design) -> pd.DataFrame:
+def project_plan(plan: dict, models: Models, design: Design, thread_mb: float) -> pd.DataFrame:
     """A row for each rule and role of the paper's plan: what was measured, what is projected, and what it requests.
+
+    Args:
+        thread_mb: see threads.py; measured in the run `features`.
 
     Raises:
         ValueError: the plan has a rule that the rehearsal did not run.
@@ -78,7 +83,9 @@ def project_plan(plan: dict, models: Models, design: Design) -> pd.DataFrame:
         role = role_of(job["wildcards"])
         if (model := models.get((rule, role))) is None:
             raise ValueError(f"Expected measurements of {rule} {job['wildcards']}, got none. Hint: see runs.configuration.")
-        cost = model.cost(target)
+        if rule in MODEL_RULES:  # they hold one batch, which the run with more queries fills
+            target = target._replace(query_share=design.queries.query_share * target.pieces)
+        cost = model.cost(target._replace(thread_mb=thread_mb * target.shard_clips / design.features.shard_clips))
         hour = math.nan if rule in NETWORK_RULES else 3600
         row = {"rule": rule, "role": role}
         for unit, column in (("s", "cpu_s"), ("mb", "memory_mb")):

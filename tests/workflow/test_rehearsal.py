@@ -6,7 +6,7 @@ import numpy as np
 import pandas as pd
 import pytest
 
-from rehearsal import corpus, login, planted, report
+from rehearsal import corpus, login, planted, report, threads
 from rehearsal.features import in_cluster
 from rehearsal.projection import Target, fit_models, load_measurements, split_of
 from rehearsal.runs import DESIGN, Run
@@ -82,8 +82,9 @@ def test_a_tiny_rehearsal_runs_every_rule_of_the_paper_and_finds_what_was_plante
     design = DESIGN._replace(base=run)
     measured = load_measurements(tmp_path, design)
     models = fit_models(measured, design)
+    thread_mb = threads.thread_mb(tmp_path / run.name)
     plan = login.plan_of_paper(tmp_path / "plan")
-    table = report.project_plan(plan, models, design)
+    table = report.project_plan(plan, models, design, thread_mb)
     assert {"scan_motion", "search_controls", *report.CURATION} <= set(table["rule"])
     assert {"scan_motion", "search_videos", "search_negatives"} <= set(measured.loc[measured["scan_s"] > 0, "rule"])
     assert all(check.value > 0 for check in report.check_projection(table))
@@ -92,4 +93,4 @@ def test_a_tiny_rehearsal_runs_every_rule_of_the_paper_and_finds_what_was_plante
 
     del models["link_clips", ""]
     with pytest.raises(ValueError, match="link_clips"):
-        report.project_plan(plan, models, design)
+        report.project_plan(plan, models, design, thread_mb)
