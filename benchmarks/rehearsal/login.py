@@ -44,6 +44,9 @@ def measure_commands(folder: Path, listed: Path) -> dict[str, dict[str, float]]:
         (lists / f"{number:04d}.csv").symlink_to(part)
     unseen = range(corpus.FIRST_HELD_OUT, corpus.FIRST_HELD_OUT + HELD_OUT_VIDEOS)
     corpus.write_lists(config.parent / held_out["path"], videos, unseen)
+    paper["corpora"][CORPUS]["sources"] = [training, held_out]
+    del paper["estimate"]["clips"][CORPUS]  # so that the lists are counted
+    config.write_text(yaml.safe_dump(paper))
     return {name: measure_command(folder, name, config) for name in ("estimate", "preflight")}
 
 

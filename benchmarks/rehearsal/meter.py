@@ -61,7 +61,7 @@ class Meter:
         while not self._finished.wait(5 * INTERVAL_S):
             self._sample_memory()
 
-    def _sample_stack(self, _signal: int, frame: FrameType | None) -> None:
+    def _sample_stack(self, number: int, frame: FrameType | None) -> None:
         spent = time.process_time() - self._sampled_s
         self._sampled_s += spent
         stack = [caller.f_code for caller, _ in walk_stack(frame)]
@@ -75,7 +75,7 @@ class Meter:
             for name in {f"{os.path.basename(code.co_filename)}:{code.co_name}" for code in library}:
                 self._functions[name] = self._functions.get(name, 0.0) + spent
 
-    def __exit__(self, *_error: object) -> None:
+    def __exit__(self, *error: object) -> None:
         signal.setitimer(signal.ITIMER_PROF, 0)
         self._finished.set()
         self._sample_memory()

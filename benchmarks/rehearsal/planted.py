@@ -17,15 +17,16 @@ def found_copies(folder: Path) -> dict[str, int]:
 
     A prompt that the curation has missed counts as not found.
     """
-    prompts = load_table(folder / RESULTS / f"prompts/{MODEL}.parquet").set_index("prompt_id")
+    prompts = load_table(folder / RESULTS / f"prompts/{MODEL}.parquet")
+    samples = load_table(folder / RESULTS / f"data/generated-{MODEL}/0.clips.parquet").set_index("clip_id")
     findings = load_table(folder / RESULTS / "findings.parquet")
     findings = findings[(findings["role"] == "sample") & (findings["kind"] == "content")]
     found = set()
     for pair in findings[findings["memorized"]].itertuples():
         source = corpus.number_of(pair.source)
-        target = corpus.number_of(prompts.at[pair.prompt_id, "target"])
+        target = corpus.number_of(samples.at[pair.sample, "target"])
         if source < corpus.PLANTED and corpus.footage_of(source) == corpus.footage_of(target):
-            found.add(pair.prompt_id)
+            found.add(target)
     return {"planted": min(len(prompts), corpus.MEMORIZED_CLIPS), "found": len(found)}
 
 
