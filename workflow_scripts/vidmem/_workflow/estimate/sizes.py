@@ -81,6 +81,8 @@ def size_audit(config: Config, has_gpu: bool = False) -> SizedAudit:
     amounts = {}
     for one in work.sets:
         role, _, name = one.name.partition("-")
+        if role == "controls" and one.corpus in audit.whole:
+            continue  # the workload has only their upper bound, and the cost model counts them itself
         if one.corpus not in audit.whole or one.name not in audit.unstored:
             amounts[one.name] = SetSize(one.clips.high, one.frames.high, one.pairs.high, 0)
         elif role == "generated":
