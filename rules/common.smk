@@ -8,7 +8,8 @@ import sys
 from pathlib import Path
 
 from vidmem._config.audit import LISTED_SHARDS, MODEL_RULES, PLAYED, Audit, generation_keys, inversion_keys, probe_keys
-from vidmem._config.audit import KEPT_LISTS, audited_keys
+from vidmem._config.audit import audited_keys
+from vidmem._datasets.listing_files import KEPT_LISTS
 from vidmem._config.typed_settings import type_settings
 from vidmem._base.machine.allocation import keep_freed_memory
 from vidmem._base.code_digest import PLANNED, digest_files, digest_script

@@ -19,7 +19,7 @@ def digest_of_all_files(wildcards):
 
 def check_duplicates():
     """Stop a run before its first job if its targets do not fit the configuration, or if the split has no folder."""
-    from vidmem._datasets.parts import is_partial
+    from vidmem._datasets.fraction import is_partial
 
     due = plan.due_rules()
     try:

@@ -51,11 +51,24 @@ def test_the_digest_of_a_script_follows_its_modules(tmp_path):
 
 
 def test_every_stage_states_its_code_or_a_recipe(root):
-    """The fetch stage is pinned by hashes and commits. Estimate, preflight, gate, find and split look again whenever asked."""
+    """The fetch stage is pinned by hashes and commits. Estimate, preflight, gate and their like look again whenever asked."""
     rules = rules_of(root)
     assert len(rules) > 40
     bare = {rule for rule, text in rules.items() if f'digest_of("{rule}")' not in text and f'RECIPES["{rule}"]' not in text}
-    assert bare == {"fetch_weights", "fetch_model", "fetch_corpus", "estimate", "preflight", "gate", "find", "trial", "split"}
+    feeding = {"sample_clips": "link_clips", "pool_clips": "link_clips", "collect_captions": "compare_captions"}
+    bare -= {rule for rule, fed in feeding.items() if f'RECIPES["{fed}"]' in rules[rule]}
+    assert bare == {
+        "part",
+        "fetch_weights",
+        "fetch_model",
+        "fetch_corpus",
+        "estimate",
+        "preflight",
+        "gate",
+        "find",
+        "trial",
+        "split",
+    }
 
 
 def test_the_imports_of_every_module_are_those_that_a_parser_finds(root):

@@ -4,10 +4,10 @@ import os
 
 import pytest
 
-from vidmem._config.audit import KEPT_LISTS
 from vidmem._datasets import kept_listing, listing
 from vidmem._datasets.kept_listing import KeptListing
 from vidmem._datasets.listing import digest_shards, list_corpus
+from vidmem._datasets.listing_files import KEPT_LISTS
 
 SHARDS = 3
 

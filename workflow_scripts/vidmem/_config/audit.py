@@ -71,8 +71,6 @@ The recipes that look like digests are digests of the code at the time they beca
 """
 FLOW_FOLLOWS = "VIDMEM_FLOW_FOLLOWS"
 """Variable by which a run tells its jobs that it will compute flow. A parameter would rerun them when the target changes."""
-KEPT_LISTS = "VIDMEM_KEPT_LISTS"
-"""Variable by which a run tells its processes where it keeps the items of long lists."""
 PLAYED = 4
 """Playable clips of a model: its best matches."""
 CALIBRATED = "calibrated"

@@ -17,10 +17,10 @@ from .._base.folder_walk import walk_folder
 from .._base.identity import hash_text
 from .._base.plugins import LAYOUT_GROUP, digest_plugin
 from ..errors import VidmemError
+from .fraction import is_partial, part_items
 from .items.item import Item, Place, file_state, shard_of_clip
 from .layouts import LAYOUTS, is_still
 from .listing_files import digest_lists, folder_of_run, read_lines
-from .parts import is_partial, part_items
 
 LISTED_FILES = 200_000
 """At most so many files are asked for their size and modification time: more would take too long."""

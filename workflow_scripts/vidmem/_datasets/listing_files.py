@@ -18,12 +18,13 @@ from .._base.folder_walk import walk_folder
 from .._base.identity import hash_text
 from .._base.machine.faults import suppress_file_faults
 from .._base.plugins import LAYOUT_GROUP, digest_plugin
-from .._config.audit import KEPT_LISTS
 from .folders.episode_lists import folder_of
 from .items.item import Item, Place
 from .items.places import Episode, Row
 from .layouts import LAYOUTS
 
+KEPT_LISTS = "VIDMEM_KEPT_LISTS"
+"""Variable by which a run tells its processes where it keeps the items of long lists."""
 READERS = ("_base", "_datasets", "_video")
 """Packages whose code makes a listing."""
 MAKING = "making-"

@@ -11,8 +11,7 @@ import pandas as pd
 
 from .._base.clip_table import REFERENCE_SPLITS, usable
 from .._base.identity import video_of
-from .._datasets.hub_datasets import located
-from .._datasets.parts import count_left_out, is_partial
+from .._datasets.fraction import count_left_out, is_partial
 from .._decide.results import Results
 from ..errors import VidmemError
 from .phrases import part_warning
@@ -35,6 +34,8 @@ def part_warnings(run: Results) -> list[str]:
 
 def searched_part(sources: Sequence[dict], tables: Iterable[pd.DataFrame]) -> dict[str, Any]:
     """Count the listed and the searched training items, from the clip tables of a corpus. A video's windows count once."""
+    from .._datasets.hub_datasets import located  # it loads the readers of lists, which a scan of folders does without
+
     chosen = Counter[str]()
     n_searched = 0
     for clips in tables:

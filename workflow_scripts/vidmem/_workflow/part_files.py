@@ -10,11 +10,11 @@ from pathlib import Path
 
 from .._base.formula_text import guard_text
 from .._base.store import save_text, writing
+from .._datasets.fraction import count_left_out, is_partial
 from .._datasets.hub_datasets import located
 from .._datasets.items.item import Item, file_state, readable
 from .._datasets.layouts import LAYOUTS
 from .._datasets.listing import listed_items
-from .._datasets.parts import count_left_out, is_partial
 
 COLUMNS = ("corpus", "source", "split", "name", "path", "url", "present")
 

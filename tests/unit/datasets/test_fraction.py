@@ -3,9 +3,9 @@
 import pandas as pd
 import pytest
 
-from vidmem._config.audit import KEPT_LISTS
-from vidmem._datasets import parts
+from vidmem._datasets import fraction as parts
 from vidmem._datasets.listing import list_source, listed_items
+from vidmem._datasets.listing_files import KEPT_LISTS
 from vidmem._workflow.part_files import save_part_files
 from vidmem.errors import VidmemError
 
