@@ -27,12 +27,12 @@ from vidmem._base.store import save_csv, save_json
 
 
 def rehearse(run: Run, home: Path, again: Sequence[str] = ()) -> None:
-    """Run the jobs of a run that have no results yet. In a finished run, repeat those of the rules `again`, and no others."""
+    """Run the jobs of a run that are due. In a finished run, repeat those of the rules `again`, and no others."""
     folder = prepare(run, home)
     finished = folder / "finished"
     listed = [str(RESULTS / f"prompts/{LISTED_MODEL}.parquet"), "--configfile", "listed.yaml"]
     if not finished.exists():
-        snakemake(folder, "--keep-going", "--rerun-triggers", "mtime")
+        snakemake(folder, "--keep-going")
         snakemake(folder, *listed, "--allowed-rules", "list_prompts")
         finished.touch()
     elif again:
