@@ -86,6 +86,10 @@ class CostModel:
         """Whether the data of a job could be counted. If not, its prediction is too low."""
         return all(map(self._quantities.is_known, self._sets_of(rule, wildcards)))
 
+    def is_large(self, rule: str, wildcards: Wildcards) -> bool:
+        """Whether a job belongs to a corpus that is cut into slices."""
+        return any(self.audit.is_large(self.audit.corpus_of(name)) for name in self._sets_of(rule, wildcards))
+
     # One job. Its number among those that share a subject does not matter, so the wildcards may lack it.
 
     def job(self, rule: str, wildcards: Wildcards, threads: int | None = None) -> Cost:
@@ -115,7 +119,7 @@ class CostModel:
     def threads(self, rule: str, wildcards: Wildcards) -> int:
         """The threads of a job on a cluster."""
         threads, most = costs_of(rule).threads
-        if costs_of(rule).scans and any(own["large"] for _, own in self._each_set(rule, wildcards)):
+        if costs_of(rule).scans and self.is_large(rule, wildcards):
             return most
         slow_s = _seconds(self.job_terms(rule, wildcards), "cpu") * cost_table()["margins"]["cpu"]
         while threads < most and slow_s / threads > LONGEST_CPU_JOB_S:

@@ -29,9 +29,9 @@ shared:
     dis-fast: 0.0019
     other: 1.0  # assumed
   compare_content: 1.4e-8  # two descriptors
-  compare_motion: 1.5e-8  # two pooled flow fields, by one metric in one view
-  load_content: 2.0e-6  # a descriptor, in each scan
-  load_motion: 4.0e-6  # a flow field, in each scan
+  compare_motion: 1.6e-8  # two pooled flow fields, by one metric in one view
+  load_content: 5.0e-6  # a descriptor, in each scan
+  load_motion: 6.0e-6  # a flow field, in each scan
   decode: 0.0054  # a megapixel
 
 # RuleCosts in table.py explains the keys of a rule. `seconds` and `memory_mb` are sums of terms `factor * factor: rate`.
@@ -118,6 +118,7 @@ rules:
      memory_mb: {job: 1500, index_mb: 1}}
 
   # Searches of content. The rate of a scan is the number of vectors that a query needs at worst.
+  # In a large corpus every query has a match that is close enough for the costly tests of pixels.
   search_content:
     {wildcard: set, sets: &searched [corpus, generated, mitigated], split: part, when: [not whole], gpu: [search],
      threads: [4, 16], min_mb: 3000,
@@ -130,19 +131,20 @@ rules:
                query_keyframes * corpus_keyframes * compare_content: 1, corpus_keyframes * load_content: 1},
      memory_mb: *content_mb}
   find_sources:
-    {wildcard: corpus, threads: [1, 16], min_mb: 3000,
+    {wildcard: corpus, threads: [1, 12], min_mb: 3000,
      seconds: {job: 0.3, corpus_clips: 1.0e-4, negatives * corpus_keyframes * compare_content: 19,
                corpus_keyframes * load_content: 2},
-     memory_mb: &scan_mb {job: 1000, threads * shard_keyframes: 0.001, corpus_clips: 1.5e-4}}
+     memory_mb: &scan_mb {job: 1000, threads * shard_keyframes: 0.0016, corpus_clips: 1.5e-4}}
   choose_excerpts: {wildcard: corpus, when: [whole], seconds: *table_s, memory_mb: *table_mb}
   search_negatives:
-    {wildcard: corpus, split: part, when: [whole], gpu: [descriptors], threads: [4, 16], min_mb: 3000,
-     seconds: {job: 0.3, queries: 0.31, queries * refined_frames * refine: 1,
-               queries * corpus_keyframes * compare_content: 65, corpus_keyframes * load_content: 3},
-     memory_mb: {job: 700, threads * shard_keyframes: 0.001, corpus_clips: 1.5e-4}}
+    {wildcard: corpus, split: part, when: [whole], gpu: [descriptors], threads: [4, 6], min_mb: 3000,
+     seconds: {job: 0.3, queries: 0.31, queries * large: 1.6, queries * refined_frames * refine: 1,
+               queries * corpus_keyframes * compare_content: 55, corpus_keyframes * load_content: 5},
+     memory_mb: *scan_mb}
   verify_matches:
     {wildcard: set, sets: *samples, split: part, threads: [1, 8], min_mb: 3000,
-     seconds: {job: 0.3, queries: 0.19, queries * corpus_keyframes * compare_content: 70, corpus_keyframes * load_content: 3},
+     seconds: {job: 0.3, queries: 0.19, queries * large: 0.7,
+               queries * corpus_keyframes * compare_content: 70, corpus_keyframes * load_content: 3},
      memory_mb: *scan_mb}
 
   # Searches of motion.
@@ -240,7 +242,7 @@ rules:
   # Scores, findings, tables and pages.
   score_clips: {wildcard: set, sets: *searched, seconds: *table_s, memory_mb: *table_mb}
   fit_detectors: {wildcard: model, sets: [generated], when: [guided]}
-  judge_detectors: {min_mb: 3000}
+  judge_detectors: {min_mb: 3000, seconds: {job: 0.3, samples: 0.01}}
   decide: &scanning {threads: [1, 8], scans: true, min_mb: 3000, seconds: *table_s, memory_mb: *scan_mb}
   show_corpus:
     {min_mb: 3000, seconds: {<<: *table_s, corpus_pairs: 4.0e-7}, memory_mb: {<<: *table_mb, shard_pairs: 4.0e-4}}
@@ -248,11 +250,11 @@ rules:
   show_labels: &exhibit {min_mb: 3000, seconds: *table_s, memory_mb: *table_mb}
   show_validation: {<<: *exhibit, seconds: {<<: *table_s, job: 1.7}}
   show_calibration: {<<: *exhibit, seconds: {<<: *table_s, job: 3.4}}
-  show_memorization:  # the time for a clip is assumed; the rates for pairs are those of show_corpus
+  show_memorization:
     {<<: *scanning, memory_mb: {<<: *scan_mb, shard_pairs: 4.0e-4},
      seconds: {job: 3.4, corpus_clips: 1.5e-4, corpus_pairs: 4.0e-7, corpus_keyframes * large * compare_content: 1800}}
   show_matches: {<<: *exhibit, seconds: {<<: *table_s, job: 5.7}}
-  show_detection: {min_mb: 3000, seconds: {job: 0.6}}
+  show_detection: {min_mb: 3000, seconds: {job: 0.6, samples: 0.01}}
   show_regions: {<<: *exhibit, when: [regions]}
   show_mitigation: {min_mb: 3000}
   show_inversion: {min_mb: 3000}
@@ -261,8 +263,11 @@ rules:
      seconds: {job: 3.0, samples: 0.5, samples * corpus_keyframes * compare_content: 4},
      memory_mb: *scan_mb}
   save_clips: {wildcard: model, sets: [generated], seconds: *table_s, memory_mb: *table_mb}
-  find: {when: [on_request], threads: [4, 8], scans: true}
+  find:  # of a video of ten seconds
+    {when: [on_request], threads: [4, 8], scans: true,
+     seconds: {job: 3.0, corpus_pairs * load_motion: 1, corpus_pairs * compare_motion: 160, corpus_keyframes * load_content: 2},
+     memory_mb: {job: 1000, threads * shard_pairs: 4.0e-4, corpus_clips: 1.5e-4}}
   explain_figure: {when: [on_request]}
   write_content: {<<: *scanning, when: [whole], seconds: {job: 1.7, corpus_clips: 7.0e-5}}
   write_verdict: {seconds: {job: 1.7, corpus_clips: 7.0e-5, corpus_pairs: 7.0e-8}, memory_mb: *table_mb}
-  write_report: {threads: [2, 2], seconds: {job: 9.1, corpus_clips: 4.5e-5}, memory_mb: *table_mb}  # assumed for a clip
+  write_report: {threads: [2, 2], seconds: {job: 9.1, corpus_clips: 4.5e-5}, memory_mb: *table_mb}

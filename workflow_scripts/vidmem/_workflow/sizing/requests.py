@@ -20,6 +20,8 @@ USUAL_MINUTES = 60
 """The least time of a job, unless the profile states another."""
 UNCOUNTED_MINUTES = 240
 """The least time of a shard whose data could not be counted."""
+LARGE_MINUTES = 240
+"""The least time of a job that sees all of a large corpus. It waits for files, and much of its work has one thread."""
 DAY_MINUTES = 1440
 """Many partitions refuse a longer job. So only a prediction itself may exceed it, and no margin or retry."""
 GPU_KEYS = {"slurm_gpu_partition": "slurm_partition", "slurm_gpu_model": "gpu_model"}
@@ -109,6 +111,9 @@ class Requests:
         least = max(row.min_minutes, self._default("runtime") or USUAL_MINUTES)
         if not self.model.is_known(rule, wildcards) and row.split:
             least = max(least, UNCOUNTED_MINUTES)
+        grows = row.seconds.keys() - {"job"}
+        if grows and self.model.is_large(rule, wildcards) and (not row.split or row.split == "part"):
+            least = max(least, LARGE_MINUTES)
         minutes = max(min(with_margin, DAY_MINUTES), cpu_minutes + gpu_minutes, least)
         memory_mb = max(100 * math.ceil(margins["memory"] * cost.memory_mb / 100), row.min_mb, self._default("mem_mb"))
         return Request(threads, memory_mb, math.ceil(minutes))
