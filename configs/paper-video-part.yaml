@@ -65,7 +65,7 @@ obtain:
     curl -fL --create-dirs -o data/laion/unmemorized_laion_prompts.csv
     https://raw.githubusercontent.com/ml-research/localizing_memorization_in_diffusion_models/c8de0c620ec511cdb9e937905d1503cd9758910b/prompts/unmemorized_laion_prompts.csv
 estimate:
-  # The sizes count only until the lists are there.
+  # The counts stand in until the lists are there. Without video_s, the lists give the length, too.
   clips: {webvid: 11200}
   heldout: {webvid: 500}
   video_s: {webvid: 18}

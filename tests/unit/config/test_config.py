@@ -356,3 +356,14 @@ def test_the_gate_does_not_compare_an_audit_with_itself(config, schema):
     own = f"results/{config['run']}/verdict.json"
     refused(lambda: complete_config(config | {"against": own}, schema), "verdict of another run", own, "run: NAME")
     complete_config(config | {"against": "results/released/verdict.json"}, schema)
+
+
+@pytest.mark.parametrize(
+    ("source", "estimate", "message"),
+    [({"fraction": "1e-3"}, {}, "write 0.001"), ({}, {"heldout": {"clips": 5}}, "the source 'clips'")],
+)
+def test_a_likely_slip_in_the_size_of_a_corpus_is_explained(schema, source, estimate, message):
+    corpus = {"sources": [{"name": "clips", "kind": "folder", "path": "clips", **source}]}
+    model = {"kind": "files", "corpus": "web", "path": "samples"}
+    with pytest.raises(VidmemError, match=message):
+        complete_config({"run": "test", "corpora": {"web": corpus}, "models": {"mine": model}, "estimate": estimate}, schema)

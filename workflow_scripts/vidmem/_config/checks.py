@@ -49,6 +49,10 @@ def check_references(config: Config, schema: Config, families: Mapping[str, str]
     corpora = sorted(config["corpora"])
     if config.get("duplicates", corpora[0]) not in corpora:
         raise VidmemError(f"a corpus of {corpora}", repr(config["duplicates"]), "config key duplicates")
+    sources = {source["name"] for corpus in config["corpora"].values() for source in corpus["sources"]}
+    for key in ("heldout", "video_size"):
+        for name in config["estimate"].get(key, {}).keys() & sources - {*corpora, *config["models"]}:
+            raise VidmemError(f"a corpus of {corpora}", f"the source {name!r}", f"config key estimate.{key}")
     for name, model in config["models"].items():
         if model["corpus"] not in corpora:
             raise VidmemError(f"a corpus of {corpora}", repr(model["corpus"]), f"config key models.{name}.corpus")

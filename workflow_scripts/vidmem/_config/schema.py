@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import difflib
+import re
 from collections.abc import Mapping, Sequence
 from copy import deepcopy
+from decimal import Decimal
 from pathlib import Path
 from types import MappingProxyType
 from typing import TYPE_CHECKING, Any
@@ -99,6 +101,12 @@ def explain_violation(error: ValidationError) -> VidmemError:
     if error.validator == "enum" and isinstance(error.instance, str):
         near = difflib.get_close_matches(error.instance, [str(value) for value in error.validator_value], n=1)
         hint = f"did you mean {near[0]!r}?" if near else hint
+    if (
+        error.validator == "type"
+        and isinstance(error.instance, str)
+        and re.fullmatch(r"\d+\.?\d*[eE][-+]?\d\d?", error.instance)
+    ):
+        hint = f"YAML reads that as text; write {Decimal(error.instance):f}"
     got = sorted(error.instance) if error.validator == "required" else error.instance
     return VidmemError(expected, repr(got), where, hint)
 

@@ -142,6 +142,7 @@ def _kind_verdict(kind: str, results: ModelResults) -> dict[str, Any]:
         verdict["reason"] += f"; {part}"
     if found.word != UNDEFINED and "part" in results.coverage:
         verdict["reason"] += f"; only {searched_share(results.coverage['part'])} was searched"
+        verdict["text"] = f"In the searched part alone: {verdict['text']}"  # a bound on the rate holds for nothing else
     verdict["difference"] = _difference(evidence, found, results)
     verdict["tries"] = _tries(kind, results)
     verdict["n_scored"] = int(rows_of_table2(results.name, results.shares)[0][f"{kind}_scored"])

@@ -25,6 +25,8 @@ def save_part_files(corpora: Mapping[str, dict], folder: Path) -> None:
     Raises:
         VidmemError: a list is missing or wrong.
     """
+    for earlier in ("part.csv", "part.txt"):  # a failure must not leave the answer on another part
+        (folder / earlier).unlink(missing_ok=True)
     lines = []
     with writing(folder / "part.csv") as file:
         writer = csv.writer(codecs.getwriter("utf-8")(file))

@@ -223,4 +223,4 @@ def test_what_takes_more_than_a_day_is_named():
              Cost("probe_model", 1, 0, "", Span(0, 200_000), True, (), ()),
              Cost("search_content", 1, 1, "", Span(0, math.inf), False, (), ("a",))]  # fmt: skip
     text = estimate_text(Estimate("mine", "cuda", costs, {}, [], [], []))
-    assert re.findall("More than a day: .*", text) == ["More than a day: invert_images, 1 h to 56 h in 4 jobs"]
+    assert re.findall("More than a day in all: .*", text) == ["More than a day in all: invert_images, 1 h to 56 h in 4 jobs"]

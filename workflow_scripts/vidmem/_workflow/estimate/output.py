@@ -28,7 +28,10 @@ def estimate_text(estimate: Estimate) -> str:
     waiting = f" of computing; GPUs are reserved for {hours(reserved)}" if reserved.high else ""
     lines += ["", f"GPU hours  {hours(hours_of(costs, gpu=True))}{waiting}"]
     lines += [f"CPU hours  {hours(hours_of(costs, gpu=False))} of one core, including all decoding"]
-    lines += [f"More than a day: {cost.rule}, {duration(cost.seconds)} in {cost.to_do} jobs" for cost in costs if _long(cost)]
+    lines += [f"Elapsed    {hours(total([cost.seconds for cost in costs]))} hours, if one job runs after another"]
+    lines += [
+        f"More than a day in all: {cost.rule}, {duration(cost.seconds)} in {cost.to_do} jobs" for cost in costs if _long(cost)
+    ]
     lines += ["", "Assumptions", *(f"  {line}" for line in estimate.assumptions), ""]
     lines += ["Storage under results/" + estimate.run]
     lines += _aligned([(f"  {kind}", size_of(span)) for kind, span in estimate.storage.items()])

@@ -133,7 +133,7 @@ rules:
   find_sources:
     {wildcard: corpus, threads: [1, 12], min_mb: 3000,
      seconds: {job: 0.3, corpus_clips: 1.0e-4, negatives * corpus_keyframes * compare_content: 19,
-               corpus_keyframes * load_content: 2},
+               queries * whole: 0.3, corpus_keyframes * load_content: 2},
      memory_mb: &scan_mb {job: 1000, threads * shard_keyframes: 0.0016, corpus_clips: 1.5e-4}}
   choose_excerpts: {wildcard: corpus, when: [whole], seconds: *table_s, memory_mb: *table_mb}
   search_negatives:
