@@ -81,7 +81,9 @@ def _scale_limits(job: Any, run: Run) -> None:
     """Make a small corpus take the paths of WebVid."""
     clip_features.MAX_MAPPED_BYTES = 0
     if run.is_thin and job.params.get("blocks"):
-        job.params.blocks = run.clips // run.block_clips  # the run's two blocks are the first of so many
+        # The run's two blocks are the first of so many. `params` is only a copy of this store.
+        job._params_store[list(job.params.keys()).index("blocks")] = run.clips // run.block_clips
+        assert job.params.blocks == run.clips // run.block_clips
     elif job.wildcards.get("tile") and not run.is_thin:
         from vidmem._pipeline.curation import caption_tiles, links
 
