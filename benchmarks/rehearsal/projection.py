@@ -16,6 +16,8 @@ from .runs import Design, Run
 
 TABLE_COPIES = 2
 """A job is assumed to hold each table that it reads so many times."""
+ONE_PASS_RULES = ("show_memorization", "write_report")
+"""Their work on the corpus is to write or to read tables/clips.csv, which is one table for all models."""
 MIN_GROWTH_S = 1.0
 """Below this time, noise would decide the exponent of a job's growth."""
 
@@ -107,6 +109,7 @@ class RuleModel:
 
     def __init__(self, jobs: pd.DataFrame, design: Design, rates: Mapping[str, np.ndarray]) -> None:
         self._design = design
+        self._rule = jobs["rule"].iloc[0]
         self._split = jobs["split"].iloc[0]
         jobs = jobs.assign(
             reading_s=[sum(rates[kind][0] * rows for kind, _, rows, _ in own) for own in jobs["scans"]],
@@ -137,7 +140,9 @@ class RuleModel:
         scan_s = self._scan_s(own_clips, share)
         pixel_share = min(share, target.shown_share) if self._split == "audit" else share
         serial_s = self._serial_s(own_clips, share) + self._by_queries("pixels_s", pixel_share)
-        return Cost(repeats * scan_s, repeats * serial_s, self._memory_mb(target, own_clips, repeats * share))
+        once_s = self._serial_s(own_clips, share) - self._serial_s(0, share) if self._rule in ONE_PASS_RULES else 0
+        serial_s = once_s + repeats * (serial_s - once_s)
+        return Cost(repeats * scan_s, serial_s, self._memory_mb(target, own_clips, repeats * share))
 
     @property
     def _depends_on_queries(self) -> bool:

@@ -160,7 +160,7 @@ rules:
   merge_motion:
     {wildcard: set, sets: *all, when: [large],
      seconds: {job: 0.3, slices: 0.5},
-     memory_mb: {job: 1000, queries: 0.1}}
+     memory_mb: {job: 1000, queries: 0.15}}
   search_motion:
     {wildcard: set, sets: *searched, split: part, gpu: [index], threads: [4, 8], min_mb: 4000,
      seconds: {job: 0.5, scored_queries: 0.23, corpus_pairs * large: 9.0e-7, corpus_pairs * not large * load_motion: 1,
@@ -195,12 +195,12 @@ rules:
 
   # Curation and prompts.
   collect_captions:
-    {wildcard: corpus, when: [blocks], seconds: {job: 1.5, clips: 6.0e-5}, memory_mb: {job: 700, clips: 6.0e-5}}
+    {wildcard: corpus, when: [blocks], seconds: {job: 1.5, clips: 6.0e-5}, memory_mb: *table_mb}
   compare_captions:
     {wildcard: corpus, split: tile, when: [blocks], seconds: {job: 1.5, clips * corpus_clips: 6.5e-9}, memory_mb: {job: 2500}}
   sample_clips: {wildcard: corpus, when: [blocks], seconds: *table_s, memory_mb: {job: 1000}}
   pool_clips:
-    {wildcard: corpus, split: block, when: [blocks], seconds: {job: 0.5, pooled * share: 3.2e-4}, memory_mb: {job: 1500}}
+    {wildcard: corpus, split: block, when: [blocks], seconds: {job: 0.5, pooled * share: 3.2e-4}, memory_mb: {job: 2500}}
   link_clips:
     {wildcard: corpus, split: tile, when: [blocks],
      seconds: {job: 0.5, pooled * pooled * share * compare_content: 0.7, pooled * proposals * share: 2.5e-5},
@@ -209,7 +209,7 @@ rules:
     {wildcard: corpus, threads: [2, 16], min_mb: 4000,
      seconds: {job: 0.9, clips: 5.0e-5, clips * clips * not blocks: 6.5e-9, keyframes * keyframes * not blocks * compare_content: 1},
      memory_mb: {job: 1000, clips: 2.0e-4, index_mb * not blocks: 1}}
-  curate_prompts: {wildcard: corpus, seconds: {job: 0.3, clips: 1.5e-5}, memory_mb: *table_mb}
+  curate_prompts: {wildcard: corpus, seconds: {job: 0.3, clips: 1.5e-5}, memory_mb: {job: 700, clips: 2.7e-4}}
   list_prompts: &prompts {wildcard: model, sets: [generated], when: [not from_files], seconds: *table_s, memory_mb: {job: 1000}}
   list_negatives: {<<: *prompts, when: [guided]}
 
