@@ -45,14 +45,19 @@ def check_against(config: Config) -> None:
         raise VidmemError("the verdict of another run", config["against"], "config key against", hint)
 
 
-def check_references(config: Config, schema: Config, families: Mapping[str, str]) -> None:
-    corpora = sorted(config["corpora"])
-    if config.get("duplicates", corpora[0]) not in corpora:
-        raise VidmemError(f"a corpus of {corpora}", repr(config["duplicates"]), "config key duplicates")
+def _check_estimate(config: Config, corpora: list[str]) -> None:
+    """Sizes are stated by corpus. One under the name of a source would be ignored."""
     sources = {source["name"] for corpus in config["corpora"].values() for source in corpus["sources"]}
     for key in ("heldout", "video_size"):
         for name in config["estimate"].get(key, {}).keys() & sources - {*corpora, *config["models"]}:
             raise VidmemError(f"a corpus of {corpora}", f"the source {name!r}", f"config key estimate.{key}")
+
+
+def check_references(config: Config, schema: Config, families: Mapping[str, str]) -> None:
+    corpora = sorted(config["corpora"])
+    if config.get("duplicates", corpora[0]) not in corpora:
+        raise VidmemError(f"a corpus of {corpora}", repr(config["duplicates"]), "config key duplicates")
+    _check_estimate(config, corpora)
     for name, model in config["models"].items():
         if model["corpus"] not in corpora:
             raise VidmemError(f"a corpus of {corpora}", repr(model["corpus"]), f"config key models.{name}.corpus")

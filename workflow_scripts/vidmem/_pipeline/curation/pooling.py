@@ -52,8 +52,8 @@ class Block(NamedTuple):
 
     Attributes:
         vectors: their pooled descriptors, float16 [n, d], unit norm.
-        segments: node (shard and row of the clip in the clip tables, see vector_ids), first and count (its rows among the
-            shard's keyframes), and threshold (least similarity of the segments that it proposes).
+        segments: a row for each. `node` is the shard and row of its clip; see vector_ids. `first` and `count` are its rows
+            among the shard's keyframes. `threshold` is the least similarity of the segments that it proposes.
     """
 
     vectors: np.ndarray
