@@ -1,0 +1,160 @@
+"""Ranges of bytes in a file, which may first have to be unpacked. Only the files that were used last stay open."""
+
+from __future__ import annotations
+
+import io
+import mmap
+import os
+import threading
+from collections import OrderedDict
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from typing import IO, Any, NamedTuple
+
+from ...._base.machine.faults import raise_if_machine_fault
+from ...._base.unpacking import joined
+from ...._video.files import LOADING
+from ....errors import ClipError
+from ...formats.archives import FAULTS, unpacked
+
+MOST_OPEN = 32
+"""Most files that stay open, each with two descriptors. As many small files stay in memory."""
+SMALL_BYTES = 2**18
+"""A file of up to this size is kept in memory, so that thousands of small arrays do not displace the large ones."""
+
+
+@contextmanager
+def reporting_damage() -> Iterator[None]:
+    """Turn what the readers raise on damaged data into a ClipError, and a fault of the machine into a MachineError."""
+    try:
+        yield
+    except (*FAULTS, LookupError, TypeError, AttributeError, OverflowError) as error:
+        raise_if_machine_fault(error)
+        raise ClipError("undecodable", f"a damaged array: {str(error)[:80]}") from error
+
+
+class _OpenFile:
+    """A file that threads share. It is closed when the last of them lets go of it."""
+
+    def __init__(self, file: IO[bytes]) -> None:
+        self._file = file
+        self._turn = threading.Lock()
+        self._content: mmap.mmap | bytes | None = None
+        self.size = file.seek(0, os.SEEK_END)
+        if self.size <= SMALL_BYTES:
+            with file:
+                self._content = self.read(0, self.size)
+
+    def __del__(self) -> None:
+        self._file.close()
+
+    def read(self, start: int, size: int) -> bytes:
+        if isinstance(self._content, bytes):
+            return self._content[start : start + size]
+        # Reading from a map would end the process if a trainer overwrites the file meanwhile.
+        with self._turn:
+            self._file.seek(start)
+            return self._file.read(size)
+
+    def mapped(self) -> mmap.mmap | bytes:
+        with self._turn:
+            if self._content is None:
+                self._content = mmap.mmap(self._file.fileno(), 0, access=mmap.ACCESS_READ)
+            return self._content
+
+
+class LazyFile:
+    """A file that is opened or unpacked when it is needed, and again if others have displaced it since."""
+
+    __slots__ = ("_open",)
+
+    def __init__(self, open_file: Callable[[], IO[bytes]]) -> None:
+        self._open = open_file
+
+    def opened(self) -> _OpenFile:
+        with LOADING:
+            file = _LARGE.get(self) or _SMALL.get(self) or _OpenFile(self._open())
+            recent = _LARGE if file.size > SMALL_BYTES else _SMALL
+            recent[self] = file
+            recent.move_to_end(self)
+            if len(recent) > MOST_OPEN:
+                recent.popitem(last=False)
+            return file
+
+    def close(self) -> None:
+        """Give up its descriptors until it is needed again. Arrays that were read from it stay valid."""
+        with LOADING:
+            _LARGE.pop(self, None)
+
+    def whole(self) -> Region:
+        return Region(self, 0, self.opened().size)
+
+
+_LARGE = OrderedDict[LazyFile, _OpenFile]()
+_SMALL = OrderedDict[LazyFile, _OpenFile]()
+
+
+class Region(NamedTuple):
+    """So many bytes of a file, from a start."""
+
+    file: LazyFile
+    start: int
+    size: int
+
+    def part(self, start: int, size: int | None = None) -> Region:
+        """Some of these bytes, by default up to their end. Raises ValueError if they are not all there."""
+        size = max(0, self.size - start) if size is None else size
+        if start < 0 or size < 0 or start + size > self.size:
+            raise ValueError(f"it claims {start + size:,} bytes, but has {self.size:,}")
+        return Region(self.file, self.start + start, size)
+
+    def read(self, most: int) -> bytes:
+        """The first bytes."""
+        return self.file.opened().read(self.start, min(most, self.size))
+
+    def stream(self) -> IO[bytes]:
+        """The bytes as a file with a position of its own. It holds no descriptor, and need not be closed."""
+        return io.BufferedReader(_Stream(self))
+
+
+class _Stream(io.RawIOBase):
+    def __init__(self, region: Region) -> None:
+        self._region = region
+        self._position = 0
+
+    def readable(self) -> bool:
+        return True
+
+    def seekable(self) -> bool:
+        return True
+
+    def seek(self, offset: int, whence: int = os.SEEK_SET) -> int:
+        position = offset + (0, self._position, self._region.size)[whence]
+        if position < 0:
+            raise OSError("a place before the start of the file")
+        self._position = position
+        return position
+
+    def readinto(self, buffer: Any) -> int:
+        data = self._region.part(min(self._position, self._region.size)).read(len(buffer))
+        buffer[: len(data)] = data
+        self._position += len(data)
+        return len(data)
+
+
+def temporary_file(blocks: Iterator[bytes], most_gb: float = float("inf")) -> IO[bytes]:
+    """Unpacked data in a file without a name. Raises ValueError if it is damaged, and ClipError beyond the limit."""
+    file, whole = unpacked(blocks, most_gb)
+    if not whole:
+        file.close()
+        raise ValueError("its data is not what its header states")
+    return file
+
+
+def packed_region(blocks: Callable[[], Iterator[bytes]], size: int) -> Region:
+    """Data of a known size in bytes, which is unpacked when it is first read."""
+
+    def unpack() -> IO[bytes]:
+        return io.BytesIO(joined(blocks())) if size <= SMALL_BYTES else temporary_file(blocks())
+
+    return Region(LazyFile(unpack), 0, size)
