@@ -15,6 +15,7 @@ from ..formats.cells import PARQUET, Address, files_in, media_columns, open_tabl
 from ..items.guesses import Guesses
 from ..items.item import UNREAD, Item, Place, make_item, readable, scene_of
 from ..items.places import CELL, Row, part_text
+from ..items.side_words import split_by_name
 from .caption_lists import CAPTIONS
 from .captions import LISTS
 from .masks import looks_like_mask
@@ -27,8 +28,6 @@ MASK_COLUMNS = "mask_columns"
 CAPTION = f"{CAPTIONS}|description|edit_prompt|instruction|edit_instruction|en_text"
 LABEL = "label|labels|fine_label|class|class_name|category"
 MASK_COLUMN = re.compile(r"(^|[^a-z])(masks?|mattes?|annotations?|segmentations?|labels?)([^a-z]|$)", re.I)
-SPLIT_NAME = re.compile(r"(?:partial-)?(?:(train|training)|test|testing|val|valid|validation|dev|eval)(?![a-z])")
-"""How the names of the files and folders of a split begin."""
 MAX_GROUP_BYTES = 10**9
 """A column of a row group is read as a whole, so it has the limit of an archive's member."""
 
@@ -104,18 +103,6 @@ class MediaTables:
                 row=Row(str(path), row + 1),
                 read_as=tuple(marks),
             )
-
-
-def split_by_name(name: str) -> str:
-    """The split that a relative path states, by its innermost part that states one; '' for none.
-
-    >>> [*map(split_by_name, ("data/train-0.parquet", "en/validation/0.parquet", "valleys.parquet"))]
-    ['member', 'heldout', '']
-    """
-    for part in reversed(name.split("/")):
-        if found := SPLIT_NAME.match(part):
-            return "member" if found[1] else "heldout"
-    return ""
 
 
 def _files(columns: Sequence[Column], rows: int) -> Iterator[tuple[Column, int, Address]]:

@@ -11,6 +11,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 
 from ..items.item import IMAGE_SUFFIXES
+from ..items.side_words import INPUT
 from .conventions import FINETRAINERS, TENSORBOARD, WANDB, read_by_convention
 from .name_parts import SAMPLE_WORD, NameParts, without_suffix
 from .other_trainers import OTHER_TRAINER
@@ -18,11 +19,7 @@ from .user_pattern import USER_PATTERN
 
 FREELY_NAMED = (WANDB, TENSORBOARD, OTHER_TRAINER, USER_PATTERN)
 """Trainers under whose names any script may save any image."""
-_ROLE = (
-    r"(?!cond[-_ ]sample|control[-_ ](?:lora|net))"
-    r"(?:inputs?|recon|reconstructions?|cond|condition|conditioning|control|gt|ground[-_ ]?truth|reals?|ref|reference"
-    r"|targets?|source|orig|original|diffusion_row)(?:[-_ ](?:image|img|video)s?)?"
-)
+_ROLE = rf"(?!cond[-_ ]sample|control[-_ ](?:lora|net))(?:{INPUT})(?:[-_ ](?:image|img|video)s?)?"
 _ROLE_IN_NAME = re.compile(rf"(?:^|(?<=[/\d]))[-_ ]?{_ROLE}(?![a-z])|(?<![a-z]){_ROLE}(?=[-_ ]?(?:$|/|\d))")
 """A role stands at an end of a name or beside a number. Between other words it is a part of a prompt."""
 
