@@ -1,0 +1,289 @@
+"""Decide which values of arrays are black and white, once for a whole set, and convert frames to bytes.
+
+Arrays of one kind of number share one range. An array leaves that group only if its values prove another range.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Any, NamedTuple
+
+import numpy as np
+
+from ..._base.pixel_range import (
+    BYTES,
+    FEWEST_IMAGES,
+    OVERSHOOT,
+    SIGNED,
+    UNIT,
+    Extent,
+    Span,
+    extent_of_image,
+    extent_of_set,
+    fits,
+    usual_range,
+)
+from ..._video.images import FULL, SCALED, SMALL, Look, on_background, scaled
+from ..._video.information import RELATED, neighbour_correlation
+from ..._video.size_limits import strips
+from ...errors import ClipError
+from ..items.item import UNREAD
+
+Level = float | list[float]
+"""The value of black or of white: of all channels, or of each."""
+OTHER_RANGE = "value_range"
+"""Mark in Item.read_as of an array whose range is not the one that its own lowest and highest value suggest."""
+UNCERTAIN_RANGE = "uncertain_range"
+"""Mark of an array whose contrast may be wrong. Descriptors bear that, but distances of pixels do not."""
+AS_IMAGE_FILES: Span = (0, 0)
+"""Stands for integers of more than 8 bits that are scaled as those of an image file are."""
+HINT = "state it with levels, such as --generated-levels LOW,HIGH or --training-levels mean=0.13,std=0.31"
+FAINT = 0.7
+"""Values that stay this close to 0 may be pale images from -1 to 1, or centred images from 0 to 1."""
+INVISIBLE = 0.02
+"""Fraction of a range within which values would give blank images."""
+
+
+class ValueRange(NamedTuple):
+    """How an array is read: its black and white, why it is not read, a note for its items, and their marks."""
+
+    black: Level
+    white: Level
+    problem: str = ""
+    noticed: str = ""
+    read_as: tuple[str, ...] = ()
+
+
+class _Array(NamedTuple):
+    """An array of a set: its place in the set, its frames in all, and the extents of those that were looked at."""
+
+    number: int
+    kind: str
+    channels: int
+    n_frames: int
+    frames: list[Extent]
+    extent: Extent
+
+
+def summarize(frames: Iterable[np.ndarray]) -> dict[str, Any]:
+    """What `ranges_of` needs of some frames [H, W, C] of one array, as a value of JSON."""
+    summary: dict[str, Any] = {"kind": "float", "channels": 1, "frames": []}
+    for frame in frames:
+        summary["kind"] = "float" if frame.dtype.kind == "f" else "integer" if frame.itemsize > 1 else frame.dtype.name
+        summary["channels"] = min(frame.shape[2], 3)
+        if extent := extent_of_image(np.asarray(frame)[..., :3]):
+            summary["frames"].append(list(extent))
+    return summary
+
+
+def ranges_of(summaries: Sequence[Mapping[str, Any]], counts: Sequence[int], source: Mapping[str, Any]) -> list[ValueRange]:
+    """The range of each array of a source.
+
+    Args:
+        summaries: of `summarize`, one for each array.
+        counts: how many frames each array has in all.
+        source: its key `levels` may state the range.
+    """
+    ranges = [ValueRange(*UNIT, problem="an array whose values are all NaN or infinite")] * len(summaries)
+    kinds = defaultdict[str, list[_Array]](list)
+    for number, (summary, count) in enumerate(zip(summaries, counts, strict=True)):
+        if frames := [Extent(*frame) for frame in summary["frames"]]:
+            array = _Array(number, summary["kind"], summary["channels"], count, frames, extent_of_set(frames))
+            kinds[array.kind].append(array)
+    for arrays in kinds.values():
+        for group in _groups(arrays):
+            decided = _decide(group, source.get("levels", "auto"))
+            for array in group:
+                ranges[array.number] = _for_array(decided, array)
+    return ranges
+
+
+def _extent(arrays: Sequence[_Array]) -> Extent:
+    weights = [array.n_frames / len(array.frames) for array in arrays for _ in array.frames]
+    return extent_of_set([frame for array in arrays for frame in array.frames], weights)
+
+
+def _guess(kind: str, extent: Extent) -> Span | None:
+    """The range that the type and the values show; None if they show none."""
+    if kind == "float":
+        return usual_range(extent)
+    if kind == "bool" or (extent.least, extent.most) == UNIT:
+        return UNIT
+    if (extent.least, extent.most) == SIGNED:
+        return SIGNED
+    if kind == "int8" and extent.least < 0:
+        return -128, 127
+    if fits(extent, BYTES):
+        return BYTES
+    return (0, FULL) if extent.low >= 0 and FULL / 2 < extent.high <= FULL else None
+
+
+def _groups(arrays: Sequence[_Array]) -> Iterator[list[_Array]]:
+    """Split arrays of one kind of number into those that share a range. Mostly all of them do."""
+    common = _guess(arrays[0].kind, _extent(arrays))
+    by_guess = defaultdict[Span | None, list[_Array]](list)
+    for array in arrays:
+        by_guess[_guess(array.kind, array.extent)].append(array)
+    together = by_guess.pop(common, [])
+    n_frames = sum(array.n_frames for array in arrays)
+    for own, alike in by_guess.items():
+        # Files with one sample each prove together what none of them proves alone.
+        are_many = sum(array.n_frames for array in alike) > n_frames / 3
+        if are_many and _has_own_range(alike, own, common):
+            yield alike
+            continue
+        apart: list[_Array] = []
+        for array in alike:
+            (apart if _has_own_range([array], own, common) else together).append(array)
+        if apart:
+            yield apart
+    if together:
+        yield together
+
+
+def _has_own_range(arrays: Sequence[_Array], own: Span | None, common: Span | None) -> bool:
+    """Whether arrays that suggest another range than their set are more than its bright, dark or overshooting images."""
+    extent = _extent(arrays)
+    is_batch = sum(len(array.frames) for array in arrays) >= FEWEST_IMAGES
+    if common and not fits(extent, common, 2 * OVERSHOOT):
+        return True
+    if extent.low == extent.high:
+        return False
+    if common == BYTES and arrays[0].kind == "float" and abs(extent.high) <= DARKEST_BYTES:
+        is_whole = all(float(value).is_integer() for value in extent)
+        return extent.low < -extent.high / 4 or (own is not None and (is_batch or not is_whole))
+    if own is None:
+        return is_batch and (arrays[0].kind != "float" or not fits(extent, common or UNIT))
+    black, white = own
+    margin = (white - black) * 0.15
+    if not is_batch:
+        return arrays[0].kind == "float" and extent.least == black and extent.most <= white
+    return abs(extent.low - black) < margin and -2 * margin < extent.high - white < margin
+
+
+def _decide(arrays: Sequence[_Array], levels: Any) -> ValueRange:
+    """The range of arrays that share one."""
+    kind = arrays[0].kind
+    extent = _extent(arrays)
+    guess = _guess(kind, extent)
+    if kind == "integer" and guess in (None, (0, FULL)):
+        return _of_deep_integers(arrays, guess, levels)
+    if not isinstance(levels, str) and kind not in ("uint8", "bool"):
+        return _as_stated(levels, extent, guess)
+    if guess is None or (kind == "float" and extent.low < extent.high and max(-extent.low, extent.high) < INVISIBLE):
+        return ValueRange(*UNIT, problem=f"an array of {_values(extent)}, whose range is unknown: {HINT}")
+    if guess == SIGNED and max(-extent.low, extent.high) < FAINT:
+        return ValueRange(*guess, noticed=f"{_values(extent)} leave the range uncertain", read_as=(UNCERTAIN_RANGE,))
+    return ValueRange(*guess)
+
+
+def _of_deep_integers(arrays: Sequence[_Array], guess: Span | None, levels: Any) -> ValueRange:
+    """Scanners and sensors have no usual range, and one from quantiles would differ between the sides."""
+    as_files = ValueRange(*AS_IMAGE_FILES, noticed=f"levels {SCALED}")
+    if isinstance(levels, list | tuple):
+        return as_files._replace(problem=_as_stated(levels, _extent(arrays), None).problem)
+    if levels == "full":
+        return as_files
+    if guess is None:
+        return as_files._replace(read_as=(UNCERTAIN_RANGE,))
+    n_wide = sum(frame.high - frame.low >= SMALL for array in arrays for frame in array.frames)
+    is_none_stretched = n_wide == sum(array.n_frames for array in arrays)
+    return as_files if is_none_stretched else ValueRange(*guess)
+
+
+def _stated_ends(levels: Sequence[float] | Mapping[str, Any]) -> tuple[Level, Level]:
+    """Black and white by the key `levels`. A mean or deviation above 1 is one of bytes.
+
+    >>> _stated_ends({"mean": 0.5, "std": [0.5, 0.25, 0.5]})
+    ([-1, -2, -1], [1, 2, 1])
+    """
+
+    def plain(values: Any) -> Level:
+        # Whole numbers stay integers, so that stating the range that was guessed does not change an item's place.
+        numbers = [int(value) if value % 1 == 0 else value for value in np.ravel(values).tolist()]
+        return numbers if len({*numbers}) > 1 else numbers[0]
+
+    if not isinstance(levels, Mapping):
+        return plain(levels[0]), plain(levels[1])
+    mean = np.array(levels["mean"], float)
+    deviation = np.array(levels["std"], float)
+    top = 255 if max(mean.max(), deviation.max()) > 1 else 1
+    return plain(np.round(-mean / deviation, 6)), plain(np.round((top - mean) / deviation, 6))
+
+
+def _as_stated(levels: Any, extent: Extent, guess: Span | None) -> ValueRange:
+    """The stated range, unless the values rule it out. One statement often holds for both sides, and is meant for one."""
+    black, white = _stated_ends(levels)
+    low = float(np.min(black))
+    high = float(np.max(white))
+    spread = extent.high - extent.low
+    conflict = f"{_values(extent)} contradict the stated levels {low:.4g} to {high:.4g}"
+    is_window = guess is None and high - low > DARKEST_BYTES and extent.low < high and low < extent.high
+    is_too_narrow = not is_window and not fits(extent, (low, high), 3 * OVERSHOOT)
+    is_too_wide = 0 < spread < INVISIBLE * (high - low) or (guess is not None and high - low > 256)
+    if is_too_narrow or is_too_wide:
+        if guess is None:
+            return ValueRange(*UNIT, problem=f"an array whose {conflict}")
+        return ValueRange(*guess, noticed=f"{conflict}, which were not used")
+    fills_guess = guess is not None and spread > 0.8 * (guess[1] - guess[0])
+    if (fills_guess and spread < 0.6 * (high - low)) or not (is_window or fits(extent, (low, high))):
+        return ValueRange(black, white, noticed=f"{conflict}, which were used all the same")
+    return ValueRange(black, white)
+
+
+def _values(extent: Extent) -> str:
+    low, high = (float(f"{end:.3g}") for end in (extent.low, extent.high))
+    return f"values {low:g} to {high:g}"
+
+
+def _for_array(decided: ValueRange, array: _Array) -> ValueRange:
+    if array.channels == 1 and any(isinstance(end, list) for end in decided[:2]):
+        return ValueRange(*UNIT, problem="an array of grey images, but levels states a mean or deviation for three channels")
+    if decided.problem or decided[:2] == _by_extremes(array):
+        return decided
+    return decided._replace(read_as=(*decided.read_as, OTHER_RANGE))
+
+
+def _by_extremes(array: _Array) -> Span | None:
+    """The range that releases up to 0.5.0 gave an array. A gate must know which items are now read otherwise."""
+    least = min(frame.least for frame in array.frames)
+    most = max(frame.most for frame in array.frames)
+    if array.kind != "float":
+        return BYTES if least >= 0 and most <= 255 else AS_IMAGE_FILES
+    for black, white in (UNIT, SIGNED, BYTES):
+        slack = (white - black) / 4
+        if black - slack <= least < most <= white + slack and (white == 1 or most > max(32, -4 * least)):
+            return black, white
+    return None
+
+
+def to_rgb(frame: np.ndarray, black: Level, white: Level, look: Look) -> tuple[np.ndarray, list[str]]:
+    """A frame [H, W, 1, 3 or 4] as uint8 [H, W, 3], and notes on what was done to it.
+
+    Raises:
+        ClipError: it has values that are no numbers, or it is an image on another scale than the rest of its array.
+    """
+    if black == white:
+        return scaled(np.asarray(frame[..., :3]), look.levels)
+    low, high = (np.resize(np.array(end, np.float32), frame.shape[2]) for end in (black, white))
+    pixels = np.empty((*frame.shape[:2], max(3, frame.shape[2])), np.uint8)
+    n_far_outside = 0
+    for rows in strips(*frame.shape[:2]):
+        if not np.isfinite(frame[rows]).all():
+            raise ClipError("undecodable", "pixels that are not numbers")
+        with np.errstate(over="ignore"):
+            values = (frame[rows].astype(np.float32) - low) * 255 / (high - low)
+        n_far_outside += int(np.count_nonzero(abs(values - 127.5) > 255))
+        pixels[rows] = np.round(np.clip(values, 0, 255))
+    if n_far_outside > frame.size / 4 and look.levels == "auto":
+        _check_is_noise(frame)
+    return (pixels, []) if pixels.shape[2] == 3 else on_background(pixels[..., :3], pixels[..., 3], look)
+
+
+def _check_is_noise(frame: np.ndarray) -> None:
+    """Clipping loses nothing of a sample that diverged into noise, but it would hide a copy."""
+    stretched, _ = scaled(np.asarray(frame[..., :1]), "auto")
+    extent = extent_of_image(frame)
+    if extent and extent.low < extent.high and neighbour_correlation(stretched[..., 0]) >= RELATED:
+        raise ClipError("skipped", f"{UNREAD}: an image of {_values(extent)}, far outside the range of its array")
