@@ -13,6 +13,7 @@ import numpy as np
 
 from ..._base.pixel_range import (
     BYTES,
+    DARKEST_BYTES,
     FEWEST_IMAGES,
     OVERSHOOT,
     SIGNED,
@@ -25,7 +26,7 @@ from ..._base.pixel_range import (
     usual_range,
 )
 from ..._video.images import FULL, SCALED, SMALL, Look, on_background, scaled
-from ..._video.information import RELATED, neighbour_correlation
+from ..._video.information import why_empty
 from ..._video.size_limits import strips
 from ...errors import ClipError
 from ..items.item import UNREAD
@@ -285,5 +286,5 @@ def _check_is_noise(frame: np.ndarray) -> None:
     """Clipping loses nothing of a sample that diverged into noise, but it would hide a copy."""
     stretched, _ = scaled(np.asarray(frame[..., :1]), "auto")
     extent = extent_of_image(frame)
-    if extent and extent.low < extent.high and neighbour_correlation(stretched[..., 0]) >= RELATED:
+    if extent and not why_empty(stretched[None]):
         raise ClipError("skipped", f"{UNREAD}: an image of {_values(extent)}, far outside the range of its array")
