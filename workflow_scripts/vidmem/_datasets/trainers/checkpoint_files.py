@@ -8,7 +8,7 @@ from __future__ import annotations
 import os
 import re
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from itertools import islice
 from pathlib import Path
 from typing import NamedTuple
@@ -16,7 +16,16 @@ from typing import NamedTuple
 from ..._base.machine.faults import suppress_file_faults
 from .conventions import AI_TOOLKIT, MUSUBI, ONE_TRAINER, ONE_TRAINER_START, SD_SCRIPTS, TENSORBOARD
 from .file_dates import date_of, root_of
-from .name_parts import EMA, FOOTAGE_SUFFIXES, NO_EMA, SAMPLE_WORD, matched_parts, only_says_samples, words_of
+from .name_parts import (
+    EMA,
+    FOOTAGE_SUFFIXES,
+    NO_EMA,
+    SAMPLE_WORD,
+    is_named_as_samples,
+    matched_parts,
+    only_says_samples,
+    words_of,
+)
 from .overwriting import abandoned_samples, is_only_writer, saving_period
 from .runs import Origin, RunKey
 from .sample_names import SampleName
@@ -83,7 +92,8 @@ def find_weights(samples: Path, names: Mapping[str, SampleName]) -> SavedWeights
         names: what read_sample_names gave for all of them.
     """
     runs = {(name.origin.key, name.trainer) for name in names.values()}
-    saved = {run: _saved_by(root_of(samples), *run) for run in runs}
+    with_samples = _paths_with_samples(root_of(samples), names)
+    saved = {run: _saved_by(root_of(samples), *run, with_samples) for run in runs}
     of_final_weights = {key.name for key, _ in runs}  # cat-2.safetensors may end the run cat-2, and be no epoch of cat
     present = set[Checkpoint]()
     of_rounds: dict[str, Path] = {}
@@ -106,6 +116,13 @@ def find_weights(samples: Path, names: Mapping[str, SampleName]) -> SavedWeights
             claims[path].add(checkpoint)
     paths = {checkpoint: path for path, owners in claims.items() if len(owners) == 1 for checkpoint in owners}
     return SavedWeights(paths, present - paths.keys(), abandoned, left_over)
+
+
+def _paths_with_samples(root: Path, files: Iterable[str]) -> set[str]:
+    """The absolute paths of the files that hold some samples, and of the folders above them."""
+    paths = {Path(os.path.abspath(root / file)) for file in {re.sub(r"#\d+( \(.*\))?$", "", file) for file in files}}
+    folders = {path.parent for path in paths}
+    return {*map(str, paths | folders), *(str(above) for folder in folders for above in folder.parents)}
 
 
 def _is_at(saved: _Saved, name: SampleName) -> bool:
@@ -133,14 +150,14 @@ def _preference(saved: _Saved) -> tuple[int, bool, float, Path]:
     return kind, not saved.path.parent.name.endswith("weights"), -(saved.time or 0), saved.path
 
 
-def _saved_by(root: Path, key: RunKey, trainer: str) -> list[_Saved]:
+def _saved_by(root: Path, key: RunKey, trainer: str, with_samples: Container[str]) -> list[_Saved]:
     """The weights with the name of a run, from the nearest folder that has any."""
     if trainer == ONE_TRAINER and key.variant == NO_EMA:  # it saves the average
         return []
     if trainer == TENSORBOARD:  # many scripts log the epoch as its step
         return []
     for home in _homes(root, key):
-        saved = [one for path in _candidates(home) if (one := _read(path, trainer)) and _holds_weights(path)]
+        saved = [one for path in _candidates(home) if (one := _read(path, trainer)) and _holds_weights(path, with_samples)]
         if own := _of_run(saved, key, trainer, home):
             return own
     return []
@@ -178,13 +195,19 @@ def _candidates(home: Path) -> Iterator[Path]:
             yield path
 
 
-def _holds_weights(path: Path) -> bool:
+def _may_be_weights(file: Path, with_samples: Container[str]) -> bool:
+    return file.suffix in WEIGHT_SUFFIXES and os.path.abspath(file) not in with_samples
+
+
+def _holds_weights(path: Path, with_samples: Container[str]) -> bool:
     """Whether a path is a file of weights, or a folder that has such a file or at least no samples."""
     if not os.path.isdir(path):
-        return path.suffix in WEIGHT_SUFFIXES and os.path.isfile(path)
+        return _may_be_weights(path, with_samples) and os.path.isfile(path)
     entries = _entries(path)
-    if any(entry.suffix in WEIGHT_SUFFIXES or entry.name == "model_index.json" for entry in entries):
+    if any(_may_be_weights(entry, with_samples) or entry.name == "model_index.json" for entry in entries):
         return True
+    if os.path.abspath(path) in with_samples:
+        return False
     is_named_so = any(map(_WEIGHTS_WORD.fullmatch, words_of(f"{path.parent.name} {path.name}"))) or "backup" in path.name
     return is_named_so and not any(
         entry.suffix.lower() in FOOTAGE_SUFFIXES or only_says_samples(entry.name) for entry in entries
@@ -199,7 +222,7 @@ def _read(path: Path, trainer: str) -> _Saved | None:
             return None
         parts = matched_parts(trainer, "", match)
         return _Saved(path, parts.name, parts.step, parts.epoch, parts.time)
-    if _NO_WEIGHTS.search(stem):
+    if _NO_WEIGHTS.search(stem) or is_named_as_samples(path.name):
         return None
     if numbers := worded_numbers(stem):
         values = {number.unit: number.value for number in numbers}

@@ -20,7 +20,9 @@ SAMPLE_WORD = re.compile(
 CLOCK = re.compile(r"(?<!\d)(20\d\d)-?(\d\d)-?(\d\d)[-_T ]?(\d\d)[-:.]?(\d\d)[-:.]?(\d\d)(?!\d)")
 UNIX_TIME = re.compile(r"(1\d{9})(\d{3})?")
 FOOTAGE_SUFFIXES = IMAGE_SUFFIXES | VIDEO_SUFFIXES
-_PART_OF_FILE = re.compile(rf" \((panel \d+ of \d+(?:, {EMA})?|row \d+, column \d+)\)$|\.np[yz](#\d+)$")
+ARRAY_SUFFIX = re.compile(r"\.(?:np[yz]|pth?|pkl|pickle|safetensors|bin)(?:\.gz)?(?=#|$)")
+_SAYS_SAMPLES = re.compile(r"(samples?|generated|fakes?|images|imgs)(?![a-z])", re.IGNORECASE)
+_PART_OF_FILE = re.compile(rf" \((panel \d+ of \d+(?:, {EMA})?|row \d+, column \d+)\)$|{ARRAY_SUFFIX.pattern}(#\d+)$")
 
 
 @dataclass(frozen=True)
@@ -76,6 +78,16 @@ def words_of(text: str) -> list[str]:
 def only_says_samples(name: str) -> bool:
     """Whether a name, such as `validation_images`, has no other words than those of SAMPLE_WORD."""
     return all(map(SAMPLE_WORD.fullmatch, words_of(name)))
+
+
+def is_named_as_samples(path: str) -> bool:
+    """Whether the name of an array file says that it holds samples. Tensors of samples have the same suffixes as weights.
+
+    >>> is_named_as_samples("run/samples_500.pt"), is_named_as_samples("samples/model_500.pt")
+    (True, False)
+    """
+    name, n_suffixes = ARRAY_SUFFIX.subn("", posixpath.basename(path))
+    return bool(n_suffixes and _SAYS_SAMPLES.match(name)) and only_says_samples(re.sub(r"step|epoch|iter|ema|\d+", "", name))
 
 
 def prompt_label(text: str) -> str:

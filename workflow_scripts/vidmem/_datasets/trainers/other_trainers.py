@@ -11,12 +11,14 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
 from .name_parts import (
+    ARRAY_SUFFIX,
     CLOCK,
     EMA,
     NO_EMA,
     SAMPLE_WORD,
     UNIX_TIME,
     NameParts,
+    is_named_as_samples,
     only_says_samples,
     prompt_label,
     seconds_of,
@@ -26,7 +28,7 @@ from .name_parts import (
 from .step_numbers import EPOCH, STEP, Number, training_numbers, worded_numbers
 
 OTHER_TRAINER = "another trainer"
-_VARIANT = re.compile(r"(?<![a-z])(non?[-_ ]?)?ema(?![a-z])", re.IGNORECASE)
+_VARIANT = re.compile(r"(?<![a-z])(?<!vae-)(non?[-_ ]?)?ema(?![a-z])", re.IGNORECASE)
 _CHANGING = re.compile(
     rf"{CLOCK.pattern}|(?<![a-z\d])(20\d\d-?[01]\d-?[0-3]\d(?!\d)|b-\d{{6}}|(loss|fid|psnr)[-_=]?\d[\d.]*)", re.IGNORECASE
 )
@@ -44,7 +46,8 @@ _NO_SAMPLE = re.compile(r"checkpoint-\d+/assets/|\.(bin|pt|pth|pkl|ckpt|safetens
 
 def read_by_words(paths: Iterable[str]) -> dict[str, NameParts]:
     """Relative path -> what it states. A path without a step or an epoch is absent."""
-    stems = {path: without_suffix(path) for path in paths if not _NO_SAMPLE.search(path)}
+    samples = (path for path in paths if not _NO_SAMPLE.search(path) or is_named_as_samples(path))
+    stems = {path: ARRAY_SUFFIX.sub("", without_suffix(path)) for path in samples}
     numbers = training_numbers(sorted(set(stems.values())))
     passing = _passing_ids(numbers)
     parts = {path: _parts(stem, numbers[stem], passing) for path, stem in stems.items() if stem in numbers}

@@ -14,7 +14,8 @@ from typing import NamedTuple
 
 from .name_parts import split_tile, without_suffix
 from .other_trainers import OF_RUN
-from .step_numbers import OF_OTHER_NUMBERS, OF_SAMPLER, are_dates_or_seeds, interval_of
+from .sample_counters import count_samples
+from .step_numbers import OF_OTHER_NUMBERS, OF_SAMPLER, OF_SAMPLING_JOB, are_dates_or_seeds, interval_of
 from .user_pattern import read_by_pattern
 
 MAX_NAMES = 50_000
@@ -24,8 +25,8 @@ MIN_COMPLETE_SHARE = 0.9
 MAX_GAP_RATIO = 1.1
 """Steps count as evenly spaced if their gaps differ by at most this factor. Some trainers sample by the clock."""
 _HASH = r"(?<![^\W_])(?=[\da-f]*[a-f])(?=[a-f]*\d)[\da-f]{8,}(?![^\W_])"
-_NUMBER = re.compile(rf"{_HASH}|(?<![\d.])\d+\.\d+|(?P<digits>\d+)")
-"""The group `digits` has a whole number. Hashes and decimal fractions are matched so that their digits are none."""
+_NUMBER = re.compile(rf"{_HASH}|(?<![\d.])\d+\.\d+|(?<!\d)\d+(?:x\d+){{2,}}|(?P<digits>\d+)")
+"""The group `digits` has a whole number. Hashes, decimal fractions and shapes are matched so that their digits are none."""
 _TOKEN = re.compile(r"\d+|[^\W\d_]+|.", re.DOTALL)
 _OF_EPOCH = re.compile(r"(?<![a-z])(e|ep|epochs?)[-_= ]?$", re.IGNORECASE)
 _OF_STEP = re.compile(r"(?<![a-z])(step|it|itr|iter|gs|model|milestone)[-_= ]?$", re.IGNORECASE)
@@ -107,6 +108,8 @@ def _advances(places: Sequence[_Place]) -> bool:
         return False
     if _has_word(places[0]):
         return True
+    if OF_SAMPLING_JOB.search(before) or count_samples([place[1:] for place in places]):
+        return False
     if not _are_consecutive(values):
         return _are_regular(values) or (len(values) == 2 and "/" in places[0].after)
     if "/" in places[0].after:

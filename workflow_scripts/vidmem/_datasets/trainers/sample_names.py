@@ -6,6 +6,7 @@ the runs apart. Standard library only.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
@@ -14,9 +15,11 @@ from typing import Any
 from .conventions import SIMPLE_TUNER, read_by_conventions
 from .file_dates import root_of, with_file_dates
 from .name_parts import EMA, NameParts, split_tile
-from .other_trainers import read_by_words
+from .other_trainers import OTHER_TRAINER, read_by_words
 from .runs import Origin, origins_of
+from .sample_counters import count_items
 from .saved_inputs import saved_inputs
+from .step_numbers import worded_numbers
 from .user_pattern import read_by_pattern
 
 AUTO = "auto"
@@ -65,6 +68,8 @@ def read_sample_names(files: Sequence[str], setting: str = AUTO, samples: Path |
     of_paths = read_paths(sorted({path for path, _ in tiles.values()}), setting)
     for path in saved_inputs(of_paths):  # a list, or the key `include`, may have them audited
         del of_paths[path]
+    lengths = Counter(path for path, position in tiles.values() if position.startswith("#"))
+    of_paths = _without_counted_arrays(of_paths, lengths)
     if samples:
         of_paths = with_file_dates(root_of(samples), of_paths)
     parts = {file: _of_tile(of_paths[path], position) for file, (path, position) in tiles.items() if path in of_paths}
@@ -85,6 +90,15 @@ def read_paths(paths: Collection[str], setting: str = AUTO) -> dict[str, NamePar
         return read_by_pattern(paths, setting)
     known = read_by_conventions(paths)
     return known | read_by_words(path for path in paths if path not in known)
+
+
+def _without_counted_arrays(parts: dict[str, NameParts], lengths: Mapping[str, int]) -> dict[str, NameParts]:
+    """Leave out arrays such as samples_0, samples_500 and samples_1000, if these numbers count their items."""
+    guessed = (path for path, own in parts.items() if path in lengths and own.trainer == OTHER_TRAINER)
+    steps = {path: parts[path].step or 0 for path in guessed if not worded_numbers(path)}
+    if not count_items({step: lengths[path] for path, step in steps.items()}):
+        return parts
+    return {path: own for path, own in parts.items() if path not in steps}
 
 
 def _of_tile(parts: NameParts, position: str) -> NameParts:

@@ -13,6 +13,8 @@ from collections.abc import Collection, Iterable, Iterator
 from itertools import pairwise
 from typing import NamedTuple
 
+from .sample_counters import count_samples
+
 STEP = "step"
 EPOCH = "epoch"
 MAX_USUAL_DENOISING_STEPS = 150
@@ -30,7 +32,7 @@ ROUND_INTERVAL = 50
 MIN_INTERVAL_OF_SINGLE_FILES = 250
 """Files that differ only in a padded number, and lie closer than this, may be frames taken from a video."""
 
-_CERTAIN = r"(?:global|train|training)[-_ ]?steps?|gstep|checkpoint|ckpt|chkpt|epochs?"
+_CERTAIN = r"(?:global|train|training)[-_ ]?steps?|gstep|checkpoint|ckpt|chkpt|network-snapshot|epochs?"
 _START = r"(?:(?<![a-z])|(?-i:(?<=[a-z])(?=[A-Z][a-z]{3})))"
 _WORD_FIRST = re.compile(
     rf"{_START}(?P<word>{_CERTAIN}|steps?|iterations?|iters?|itr|it|gs|updates?|ep|e|s)[-_= ]?"
@@ -56,6 +58,12 @@ OF_OTHER_NUMBERS = re.compile(
     r"|clip|scene|episode|img|image|photo|dsc|comfyui|prompt|batch|shard|part)[-_ /]$|frame",
     re.IGNORECASE,
 )
+OF_SAMPLING_JOB = re.compile(
+    r"(?<![a-z])(class|cls|label|gpu|host|worker|shard|chunk|offset|nfe|num[-_]samples|(?-i:ODE|SDE))[-_= ]?$", re.IGNORECASE
+)
+"""What stands before a number by which a sampler divides its work, or before its number of evaluations."""
+_AFTER_DIT_CHECKPOINT = re.compile(r"-size-\d+-(vae|cfg)-")
+"""DiT's sample_ddp.py puts the name of the checkpoint, such as 0400000, before this text."""
 _OF_TRAINING = re.compile(r"(?<![a-z])(samples?|val|validation|eval|preview|lora)(?![a-z])", re.IGNORECASE)
 
 
@@ -238,7 +246,7 @@ def _bare_series(paths: Iterable[str]) -> Iterator[dict[str, Number]]:
             # A name without a step has another number in its place, so names with equally many numbers are tried, too.
             candidates[before, len(matches)][path] = number
     for (before, _), series in candidates.items():
-        if OF_OTHER_NUMBERS.search(before):
+        if OF_OTHER_NUMBERS.search(before) or OF_SAMPLING_JOB.search(before):
             continue
         if _are_bare_steps(series):
             yield series
@@ -248,8 +256,12 @@ def _bare_series(paths: Iterable[str]) -> Iterator[dict[str, Number]]:
 
 def _are_bare_steps(series: dict[str, Number]) -> bool:
     values = _values(series)
+    if len(values) > 1 and all(_AFTER_DIT_CHECKPOINT.match(path, one.end) for path, one in series.items()):
+        return True
     interval = interval_of(values)
     if not interval or interval % ROUND_INTERVAL or values[1] % interval or values[0] > interval:
+        return False
+    if count_samples([(path[: one.start], one.value, path[one.end :]) for path, one in series.items()]):
         return False
     path, first = next(iter(series.items()))
     before = path[: first.start].rpartition("/")[2]
