@@ -69,7 +69,7 @@ try:
         read_strictly(file)
     # Snakemake has read them already, and told nobody of a key that stands twice, or which file set a path.
     given = [Origin(Path(file).absolute(), read_strictly(file) or {}) for file in invocation.configfiles()]
-    keep_typed(config, invocation.config_words, ("clip", "against", "collection", "unseen"))
+    keep_typed(config, invocation.config_words, ("clip", "clip_levels", "against", "collection", "unseen"))
     schema = load_schema(HOME / "rules/schemas/config.schema.yaml", names)
     type_settings(config, invocation.config_values, schema)
     notices = resolve_paths(config, [*given, Origin(None, invocation.config_values)], Path.cwd())

@@ -138,6 +138,10 @@ properties:
     description: Video or image that `vidmem find` searches for in the corpora and samples. The command sets it.
     type: string
     default: ""
+  clip_levels:
+    expert: true
+    description: Black and white of that file, as the text after `vidmem find --levels`. The command sets it.
+    type: string
   collection:
     expert: true
     description: Folder or list of clips that `vidmem collection` tests by dataset inference. The command sets it.
@@ -231,9 +235,9 @@ $defs:
     enum: [white, black, stored]
   levels:
     description: >-
-      Black and white levels of images above 8 bits: two numbers, full (all 16 bits) or auto. auto, the default, stretches a
-      narrow range.
-    type: [string, array]
+      Black and white of arrays and of images above 8 bits: two numbers, full (all 16 bits) or auto (guessed; the default).
+      For standardized arrays, mean and std, each one number or three.
+    type: [string, array, object]
     pattern: "^(auto|full)$"
     items: {type: number}
     minItems: 2

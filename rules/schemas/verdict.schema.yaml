@@ -281,6 +281,19 @@ properties:
             n: {type: integer}
             of: {type: integer}
             changed: {type: array, items: {type: object, required: [kind, generated_file, training_file, was, now]}}
+        levels:
+          description: Values that were read as black and white, for the n items of a side that come from arrays.
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [side, n, black, white]
+            properties:
+              side: {enum: [training, held_out, generated]}
+              n: {type: integer}
+              black: {type: [number, array], description: "One value, or one for each channel."}
+              white: {type: [number, array], description: Equal to black for integers that are scaled as image files are.}
+              doubt: {type: string}
         read_as:
           description: Conventions by which the files of each side were read, such as frames, grids or transparency.
           type: object

@@ -195,7 +195,7 @@ def test_stacks_of_levels_keep_their_range(tmp_path, kind):
     record = read_item(item, 1, (16, 16), 1.0, "crop")
     assert np.array_equal(record.frames[0, ..., 1], levels[0])
     np.save(tmp_path / "s.npy", levels * 300)
-    assert "not 0..1 or 0..255" in read_item(item, 1, (16, 16), 1.0, "crop").reason
+    assert "whose range is unknown" in read_item(item, 1, (16, 16), 1.0, "crop").reason
 
 
 def test_a_moving_picture_read_as_a_still_says_so(tmp_path):

@@ -117,5 +117,5 @@ def test_the_pictures_of_a_stack_are_one_file(tmp_path, monkeypatch):
     (tmp_path / "list.csv").write_text("path\n" + "".join(f"s.npy#{number}\n" for number in range(5)))
     work = list_corpus([SOURCE | {"kind": "list", "path": str(tmp_path / "list.csv")}])
     assert [row["status"] for row, _ in reading.read_clips(CORPUS, "a", work)] == ["undecodable"] * 5
-    monkeypatch.setattr(reading, "_read_stack", None)
+    monkeypatch.setattr(reading, "read_stack", None)
     assert [row["status"] for row, _ in reading.read_clips(CORPUS, "a", work)] == ["failed"] * 5

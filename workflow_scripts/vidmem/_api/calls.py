@@ -18,6 +18,7 @@ import cv2
 from tqdm import tqdm
 
 from .._base.cache import chosen_cache, using
+from .._base.levels import keys_of_side
 from .._base.logs import BAR
 from .._base.machine.devices import Device, torch_device
 from .._base.machine.faults import naming_machine_faults
@@ -27,6 +28,7 @@ from .._calibrate.thresholds import choose_in_force
 from .._config.audit import Audit
 from .._config.completion import over_preset
 from .._config.coverage import why_not_whole
+from .._datasets.arrays.range_words import range_in_words, range_of_item
 from .._datasets.items.places import parse_part
 from .._datasets.layouts import is_still
 from .._datasets.listing import list_corpus
@@ -60,7 +62,7 @@ def compare(
     generated: Any, training: Any, *, content_threshold: float = CONTENT_THRESHOLD,
     motion_threshold: float = RECOMMENDED_MOTION.default_threshold,
     fps: float | None = None, descriptors: str | None = None, progress: bool = True, cache: Path | str | bool | None = None,
-    weights: Path | str | None = None,
+    weights: Path | str | None = None, levels: Any = None, generated_levels: Any = None, training_levels: Any = None,
 ) -> Comparison:  # fmt: skip
     """Compare one sample with one training video or image, by content and by motion. All seconds of both are searched.
 
@@ -75,18 +77,24 @@ def compare(
         cache: folder of the feature cache, which keeps descriptors and small frames of both; False to keep nothing.
             By default VIDMEM_CACHE, or vidmem/features in the user's cache folder.
         weights: a file with SSCD's weights in place of a download, such as Meta's sscd_disc_mixup.torchscript.pt.
+        levels: black and white of arrays, such as ``(-1, 1)``, or ``{"mean": 0.13, "std": 0.31}`` if they are standardized.
+        generated_levels, training_levels: the same for one side.
 
     Raises:
         VidmemError: an argument is no image or video, or cannot be read.
     """
     with tempfile.TemporaryDirectory(prefix="vidmem-", ignore_cleanup_errors=True) as root:
         sides = {name: one_item(value, Path(root, name)) for name, value in (("training", training), ("generated", generated))}
+        stated = {"levels": levels, "generated_levels": generated_levels, "training_levels": training_levels}
         for name, keys in sides.items():
+            keys |= keys_of_side(stated, name)
             source = {"name": name, "kind": "folder", "split": "member", "captions": "none"} | keys
             items = footage_of(source)
             if (count := len({item.path for item in items})) > 1:
                 hint = "vidmem.scan and the command vidmem audit take several"
                 raise VidmemError("one image or video", f"{count} in {keys['path']}", name, hint)
+            if items and "doubt" in (found := range_of_item(items[0])):
+                print(f"{name} is read as {range_in_words(found)}: set {name}_levels, or --{name}-levels.", file=sys.stderr)
             if fps is None and items and {"frames", "arrays"} & {*items[0].read_as} and not is_still(items[0]):
                 rate = parse_part(items[0].place.part)[1]
                 print(f"{name} states no frame rate, so {rate:g} Hz is assumed: set fps, or --frame-rate.", file=sys.stderr)
@@ -134,6 +142,7 @@ def scan(
             they are from 20 minutes of training video, unless `descriptors` is given. See docs/reference/methods/first-pass.md.
         progress: whether the inventory of the folders and progress bars are shown.
         reading: keys that say how folders are read, such as ``grid="1x3"`` or ``exclude=["*.7z"]``.
+            For `levels`, `generated_levels`, `training_levels` and likewise `held_out_levels`, see `compare`.
 
     Raises:
         VidmemError: an argument has no image or video, a key or a metric is unknown, or 'cuda' finds no GPU.
@@ -147,7 +156,7 @@ def scan(
     sides = {}
     for name, value in given.items():
         keys_of = many_items if name == "generated" else real_items
-        sides[name] = keys_of(value, Path(owner.name, name)) | reading
+        sides[name] = keys_of(value, Path(owner.name, name)) | keys_of_side(reading, name)
     if first_frames is not None:
         sides["generated"]["first_frames"] = os.path.abspath(checked_folder(first_frames))
     audit = _audit(Path(owner.name), sides, fps, descriptors, content_threshold, motion_threshold, further=keys)

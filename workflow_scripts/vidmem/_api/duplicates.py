@@ -12,6 +12,7 @@ from typing import Any
 
 import pandas as pd
 
+from .._base.levels import keys_of_side
 from .._base.shards import LISTED
 from .._base.store import load_csv
 from .._config.audit import Audit
@@ -134,7 +135,10 @@ def _search(
     asked |= {"descriptors": {"preset": preset or "sscd-288-gpu"}} if preset or on_gpu else {}
     with tempfile.TemporaryDirectory(prefix="vidmem-", ignore_cleanup_errors=True) as scratch:
         root = Path(scratch)
-        sides = {name: real_items(value, root / name) | reading for name, value in given.items()}
+        sides = {
+            name: real_items(value, root / name) | keys_of_side(reading, name, {"held-out": "against_levels"})
+            for name, value in given.items()
+        }
         audit = Audit(config := completed_config(settings_of_sides("duplicates", sides) | asked))
         audit.root = scratch
         if "split" in config:

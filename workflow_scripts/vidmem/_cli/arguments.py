@@ -13,7 +13,15 @@ from collections.abc import Mapping, Sequence
 from functools import cache
 
 from .. import __version__
-from .._workflow.setup.folder_options import POSITIVE, SCORE, Parser, add_duplicate_options, add_options
+from .._workflow.setup.folder_options import (
+    POSITIVE,
+    READING,
+    SCORE,
+    Parser,
+    add_duplicate_options,
+    add_options,
+    add_side_levels,
+)
 from ..errors import VidmemError
 from .cache_command import add_cache_options
 from .invert_command import add_invert_options
@@ -92,6 +100,8 @@ def parser() -> Parser:
             own.add_argument("sample", help="a generated video or image, or a folder of frames")
             own.add_argument("source", metavar="training", help="a training video or image, or a folder of frames")
             own.add_argument("--frame-rate", type=POSITIVE, metavar="HZ", help="rate of a folder of frames")
+            own.add_argument("--levels", **READING["levels"])
+            add_side_levels(own, ("generated", "training"))
         else:
             subject = "FOLDER" if name in BEFORE_TRAINING else SUBJECTS.get(name, "")
             own.usage, own.epilog = f"%(prog)s {subject}{' ' * bool(subject)}[FILE.yaml] [options]", PASSED_ON
@@ -117,6 +127,8 @@ def parser() -> Parser:
             own.add_argument(
                 "--follow", action="store_true", help="audit each new sample of --generated while a training runs, until Ctrl-C"
             )
+        if name == "find":
+            own.add_argument("--levels", dest="clip_levels", **READING["levels"])
         if name == "collection":
             own.add_argument("--held-out", dest="unseen", metavar="FOLDER", help="in place of the audit's own held-out data")
         if name == "gate":

@@ -22,6 +22,7 @@ from typing import Any
 from platformdirs import user_cache_dir
 
 from .._base.code_location import workflow_folder
+from .._base.levels import SIDE_OPTIONS, option_text
 from .._base.machine.faults import MachineError
 from .._base.machine.system import WINDOWS, as_typed, relative
 from .._config.first_look import BRIEF
@@ -193,6 +194,7 @@ def _compare(given: Namespace) -> int:
     gc.freeze()
     gc.enable()
     options = {"fps": given.frame_rate, "weights": given.weights, "progress": sys.stderr.isatty()}
+    options |= {name: getattr(given, name) for name in ("levels", "generated_levels", "training_levels")}
     found = compare(given.sample, given.source, **options, **_thresholds(given))
     if not given.json:
         print(found)
@@ -229,22 +231,18 @@ def _call(given: Namespace) -> list[str]:
     if command in WITHOUT_SNAKEMAKE:
         raise VidmemError("a command that runs the workflow", command, "vidmem")
     asked = [f"{name.partition('_')[0]}={{threshold: {value}}}" for name, value in _thresholds(given).items()]
-    if command in ASKED:
-        if not (Path(given.subject).is_file() or (command == "collection" and Path(given.subject).is_dir())):
-            raise VidmemError(f"a file after vidmem {command}", given.subject, os.getcwd())
-        asked.append(f"{ASKED[command]}={given.subject}")
-    if getattr(given, "unseen", None):
-        asked.append(f"unseen={given.unseen}")
+    asked += _subject_settings(given) if command in ASKED else []
     if given.weights is not None:
         if not Path(given.weights).is_file():
             raise VidmemError("a file after --weights", given.weights, os.getcwd())
         asked.append(f"weights={json.dumps({'descriptors': {'path': given.weights}}, ensure_ascii=False)}")
     configurations = [_shipped(path, "configs/") for path in given.configurations]
+    of_folders = (*READING, *SIDE_OPTIONS.values(), *OF_MODEL)
     if command in BEFORE_TRAINING:
         configurations.insert(0, _duplicates_configuration(given))
     elif any(
         getattr(given, name, None) is not None
-        for name in ("training", "generated", "model", "held_out", "first_frames", "name", *READING, *OF_MODEL)
+        for name in ("training", "generated", "model", "held_out", "first_frames", "name", *of_folders)
     ):
         from .._workflow.setup.folder_audit import write_configuration
 
@@ -270,6 +268,14 @@ def _call(given: Namespace) -> list[str]:
     targets = [*[command] * (command in TARGETS), *given.targets]
     call = ["--snakefile", _seen(folder / "Snakefile"), "--configfile", *files, *_with_setting(asked, rest, cores)]
     return [*call, "--", *targets] if targets else call
+
+
+def _subject_settings(given: Namespace) -> list[str]:
+    """The settings that say what a command of ASKED asks about."""
+    if not (Path(given.subject).is_file() or (given.command == "collection" and Path(given.subject).is_dir())):
+        raise VidmemError(f"a file after vidmem {given.command}", given.subject, os.getcwd())
+    further = [f"{key}={option_text(value)}" for key in ("unseen", "clip_levels") if (value := getattr(given, key, None))]
+    return [f"{ASKED[given.command]}={given.subject}", *further]
 
 
 def _with_labels(given: Namespace, file: Path) -> list[str]:
@@ -298,7 +304,7 @@ def _duplicates_configuration(given: Namespace) -> str:
     usual = vars(parse([given.command, given.subject]))
     if stated := [
         key
-        for key in ("against", "out", "share", "seed", "scenes", "copy", "name", *READING)
+        for key in ("against", "against_levels", "out", "share", "seed", "scenes", "copy", "name", *READING)
         if vars(given).get(key) != usual.get(key)
     ]:
         got = f"--{stated[0].replace('share', 'held-out').replace('_', '-')}"

@@ -15,7 +15,7 @@ import yaml
 
 from .._api.inversion.options import OFFLOADS, Options
 from .._base.machine.installed import require
-from .._workflow.setup.folder_options import COUNT, OF_MODEL, POSITIVE
+from .._workflow.setup.folder_options import COUNT, OF_MODEL, POSITIVE, READING
 
 if TYPE_CHECKING:
     from .._api.inversion.call import Prepared
@@ -37,6 +37,7 @@ def add_invert_options(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--model", required=True, metavar="FOLDER_OR_REPO", help="a diffusers pipeline")
     parser.add_argument("--adapter", **OF_MODEL["adapter"])
     parser.add_argument("--held-out", metavar="FOLDER", help="items of the same kind that the model never saw: the baseline")
+    parser.add_argument("--levels", **READING["levels"])
     parser.add_argument("-n", "--estimate", "--dry-run", action="store_true", help="only estimate time and memory")
     parser.add_argument("--name", help="results go to results/NAME; default: the names of the model and the items")
     parser.add_argument("--json", action="store_true", help="print the result as JSON, and all else to stderr")
@@ -96,6 +97,7 @@ def run_invert_command(given: argparse.Namespace) -> int:
         plan=dict(given.plan or ()),
         max_steps=given.max_steps,
         offload=given.offload,
+        levels=given.levels,
         **{name: getattr(given, name) for name in alike},
     )
     with tempfile.TemporaryDirectory(prefix="vidmem-", ignore_cleanup_errors=True) as scratch, naming_machine_faults():

@@ -32,6 +32,7 @@ UNCHANGED = "the samples begin alike and last as long, so they pass as unchanged
 UNKNOWN_UNTIL = dict.fromkeys(AFTER_0_2, (0, 2, 0)) | {"few_numbered_images": (0, 3, 0)}
 UNKNOWN_UNTIL |= dict.fromkeys(("episodes", "segments", "tables"), (0, 3, 0))
 UNKNOWN_UNTIL |= dict.fromkeys(("embedded_images", "event_files", "named_inputs", "sheets", "unsplit_sheets"), (0, 4, 0))
+UNKNOWN_UNTIL["value_range"] = (0, 5, 0)
 """Convention -> the last version that did not know it."""
 UNREAD_TABLE = "a table with files in it"
 """Part of the reason that releases gave a Parquet file with images in a folder."""

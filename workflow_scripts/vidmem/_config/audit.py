@@ -437,7 +437,7 @@ def audited_keys(config: Config) -> Config:
     Hints, the cache, and what find and gate are asked for, are left out. So is the place of the file that --weights names,
     because results state the hash of their weights.
     """
-    left_out = ("estimate", "obtain", "clip", "against", "cache", SHARDING)
+    left_out = ("estimate", "obtain", "clip", "clip_levels", "against", "cache", SHARDING)
     audited = {key: value for key, value in config.items() if key not in left_out}
     return audited | {"weights": {name: given for name, given in config["weights"].items() if name != "descriptors"}}
 

@@ -10,6 +10,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
+from .._base.levels import checked_levels
 from ..errors import VidmemError
 from .coverage import is_whole
 from .model_locations import check_addresses
@@ -174,8 +175,7 @@ def check_reading(config: Config) -> None:
     for name, keys in (named | {f"models.{name}": model for name, model in config["models"].items()}).items():
         if keys["kind"] not in ("folder", "images", "files") and (stated := [key for key in OF_FOLDERS if key in keys]):
             raise VidmemError(f"{stated[0]} with a kind of folder, images", keys["kind"], f"config key {name}")
-        if isinstance(levels := keys.get("levels"), list) and levels[0] >= levels[1]:
-            raise VidmemError("the level of black before that of white", levels, f"config key {name}.levels")
+        checked_levels(keys.get("levels", "auto"), f"config key {name}.levels")
 
 
 def _check_repository(source: Config, where: str) -> None:

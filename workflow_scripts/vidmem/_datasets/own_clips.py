@@ -45,13 +45,13 @@ def own_clips(
             reasons[row["reason"] or row["status"]] += 1
 
 
-def listed_clips(path: Path) -> list[Item]:
+def listed_clips(path: Path, levels: Any = "auto") -> list[Item]:
     """What might be a clip in a folder or a list. No clip is read.
 
     Raises:
         VidmemError: there is nothing.
     """
-    items = list(list_source(own_source(path, 8, "crop")))
+    items = list(list_source(own_source(path, 8, "crop") | {"levels": levels}))
     if not items:
         raise VidmemError("a folder or a list of clips", "no clips", str(path))
     return items

@@ -20,14 +20,14 @@ from .._base.machine.faults import raise_if_machine_fault, with_patience
 from .._base.machine.installed import full_install
 from .._base.plugins import LAYOUT_GROUP, digest_plugin
 from .._video.decode import Fit, Footage, Window, is_picture, read_image, read_windows
-from .._video.files import check_file
 from .._video.frames import crop_fraction, fit_frames
 from .._video.images import USUAL, Look
 from .._video.information import frame_information, why_empty
 from .._video.internal_errors import InternalErrors, as_failure, is_internal
 from .._video.reels import Reel
-from .._video.size_limits import MAX_FRAME_PIXELS, check_size
 from ..errors import USABLE, ClipError, VidmemError
+from .arrays.listed_stacks import read_stack
+from .arrays.range_words import range_of_item
 from .availability import locate_item
 from .formats.contents import Content, content_at
 from .items.item import Item, Place
@@ -264,6 +264,7 @@ def _provenance(item: Item, record: ClipRecord) -> dict:
         "listed": dict(item.expect),
         "found": record.found,
         "read_as": list(item.read_as),
+        "value_range": range_of_item(item),
     }
     about = {"kind": item.kind, "start_s": record.start_s or item.start_s, "crop": item.crop}
     known["window"] = list(item.window) if item.window[1] > 1 else []
@@ -294,8 +295,9 @@ def content_of(kind: str, place: Place, look: Look) -> Content:
     """The footage at a place of a layout."""
     if not place.part or parse_part(place.part)[0]:
         return content_at(place, look)
-    container = LAYOUTS[kind].container
-    return (container.read if container else _read_stack)(Path(place.file), place.part)
+    if container := LAYOUTS[kind].container:
+        return container.read(Path(place.file), place.part)
+    return read_stack(Path(place.file), place.part, look)
 
 
 def content_key(kind: str, place: Place, look: Look) -> str:
@@ -338,32 +340,3 @@ def _fitted(footage: Footage, fit: Fit) -> Footage:
 
 def _line(error: Exception) -> str:
     return " ".join(str(error).split())[:160] or "no message"
-
-
-def _read_stack(path: Path, index: str) -> np.ndarray:
-    """Read one picture of a .npy stack as uint8 [1, H, W, 3].
-
-    Args:
-        path: stack of grey levels [N, H, W] or of colours [N, H, W, 3], with values 0..1 or 0..255.
-        index: which picture, counted from 0.
-    """
-    check_file(path)
-    try:
-        stack = np.load(path, mmap_mode="r", allow_pickle=False)
-        picture = np.asarray(stack[int(index)])
-    except (ValueError, IndexError, OSError) as error:
-        raise_if_machine_fault(error)
-        raise ClipError("undecodable", f"array: {str(error)[:120]}") from error
-    if picture.dtype.kind not in "buif":
-        raise ClipError("undecodable", f"array of {picture.dtype.name}, not of numbers")
-    if picture.ndim >= 2:
-        check_size(picture.shape[1], picture.shape[0], MAX_FRAME_PIXELS)
-    if picture.ndim == 2:
-        picture = np.repeat(picture[..., None], 3, axis=2)
-    if picture.ndim != 3 or picture.shape[2] != 3:
-        raise ClipError("undecodable", f"array of shape {picture.shape}")
-    whole = np.issubdtype(picture.dtype, np.integer) or float(np.max(picture, initial=0)) > 1
-    scaled = picture if whole else picture * 255
-    if not np.isfinite(scaled).all() or scaled.min(initial=0) < 0 or scaled.max(initial=0) > 255:
-        raise ClipError("undecodable", f"values {scaled.min():g} to {scaled.max():g}, not 0..1 or 0..255")
-    return np.round(scaled).astype(np.uint8)[None]

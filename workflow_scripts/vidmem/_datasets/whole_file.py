@@ -8,11 +8,16 @@ from pathlib import Path
 
 import numpy as np
 
+from .._base.levels import checked_levels
 from .._video.decode import WORTH, is_picture
 from .._video.reels import open_footage
 from ..errors import ClipError, VidmemError
+from .folders.tree import is_packed
+from .formats.contents import content_at
 from .items.item import Item, Place
 from .layouts import is_still
+from .listing import list_source
+from .own_clips import own_source
 from .reading import read_clips
 
 MOST = 1000
@@ -21,24 +26,45 @@ FILE_SET = "file"
 """Name of the set of these clips."""
 
 
-def file_items(path: Path, corpus: Mapping) -> list[tuple[dict, Item]]:
+def item_of_file(path: Path, levels: str = "auto") -> Item:
+    """The image or video in a file, which may be an array. `levels` is the text of that option.
+
+    Raises:
+        VidmemError: an array or an archive has several, or none that can be read.
+    """
+    if not is_packed(path):
+        return Item("", FILE_SET, "folder", Place(str(path)), split="heldout")
+    source = own_source(path, 8, "crop") | {"name": FILE_SET, "kind": "folder", "levels": checked_levels(levels)}
+    listed = list(list_source(source))
+    read = [item for item in listed if not item.problem]
+    if listed and not read:
+        raise VidmemError("a video or an image", listed[0].problem, str(path))
+    if len(read) != 1:
+        raise VidmemError("one video or image", len(read), str(path), "vidmem audit --generated takes a batch")
+    return read[0]
+
+
+def file_items(path: Path, corpus: Mapping, levels: str = "auto") -> list[tuple[dict, Item]]:
     """The windows of a file, each with the rate and the fit at which it is to be read.
 
     Args:
         path: video or image of the user.
         corpus: entry of the corpus in the configuration.
+        levels: see item_of_file.
 
     Raises:
         VidmemError: the file cannot be read as footage.
     """
-    whole = Item("", FILE_SET, "folder", Place(str(path)), split="heldout")
+    whole = item_of_file(path, levels)
+    look = {"levels": checked_levels(levels)}
     manners = sorted({(source["fps"], source["fit"]) for source in corpus["sources"]})
-    if is_picture(path, is_still(whole)):
-        return [({"fps": fps, "fit": fit}, _window(whole, place, 1, 1)) for place, (fps, fit) in enumerate(manners[:1])]
-    length = _length(path)
+    is_image = is_still(whole) if whole.place.part else is_picture(path, is_still(whole))
+    if is_image:
+        return [({"fps": fps, "fit": fit} | look, _window(whole, place, 1, 1)) for place, (fps, fit) in enumerate(manners[:1])]
+    length = _length(whole.place)
     found = []
     for place, (fps, fit) in enumerate(manners):
-        source, count = {"fps": fps, "fit": fit}, windows_of(length, corpus["frames"] / fps)
+        source, count = {"fps": fps, "fit": fit} | look, windows_of(length, corpus["frames"] / fps)
         found += [(source, _window(whole, place, number, count)) for number in range(1, count + 1)]
     return found
 
@@ -60,12 +86,15 @@ def _window(whole: Item, manner: int, number: int, count: int) -> Item:
     return Item(f"{manner}-{number:04d}", whole.source, whole.kind, whole.place, split=whole.split, window=(number, count))
 
 
-def _length(path: Path) -> float | None:
+def _length(place: Place) -> float | None:
     try:
-        with open_footage(path) as video:
+        content = content_at(place)
+        if isinstance(content, np.ndarray):
+            return None
+        with open_footage(content) as video:
             return video.length
     except ClipError as error:
-        raise VidmemError("a video or an image", f"{error.status}: {error.reason}", str(path), "config key clip") from error
+        raise VidmemError("a video or an image", f"{error.status}: {error.reason}", place.file, "config key clip") from error
 
 
 def read_file(path: Path, corpus: Mapping, items: list[tuple[dict, Item]]) -> Iterator[tuple[dict, np.ndarray]]:

@@ -19,14 +19,17 @@ import pandas as pd
 import torch
 
 from .._base.cache import chosen_cache, using
+from .._base.levels import checked_levels
 from .._base.machine.faults import naming_machine_faults
 from .._base.seeding import seed_of, torch_stream
 from .._base.store import load_csv, save_csv
+from .._base.text import some
 from .._calibrate.margins import RealMargins, real_pairs
 from .._calibrate.rival_sources import rival_scores
 from .._calibrate.threshold_choice import choose_thresholds
 from .._calibrate.thresholds import choose_in_force
 from .._config.audit import CALIBRATED
+from .._datasets.items.item import UNREAD
 from .._datasets.listing import mark_repeats
 from .._datasets.own_clips import listed_clips, own_source
 from .._datasets.recording import Recording
@@ -112,6 +115,7 @@ class Watch:
         cache: folder of the feature cache, or False; see vidmem.compare.
         stop_at_memorized: memorization rate from which `stop` is true; None for never.
         sources: which training files are of one source; see vidmem.scan.
+        levels: black and white of training arrays, or their mean and std; see vidmem.compare.
 
     Attributes:
         last: the last Look; None before the first.
@@ -122,7 +126,7 @@ class Watch:
         self, pipeline: DiffusionPipeline, corpus: Path | str, every: int | None = None, samples: int = 16,
         threshold: float | None = None, stop_at: float | None = None, log: Path | str | None = None, cost: float = 0.02,
         weights: Path | str | None = None, call: Mapping[str, Any] | None = None, cache: Path | str | bool | None = None,
-        stop_at_memorized: float | None = None, sources: str = AUTO,
+        stop_at_memorized: float | None = None, sources: str = AUTO, levels: Any = "auto",
     ):  # fmt: skip
         if samples < 1 or (every is not None and every < 1):
             raise VidmemError("samples and every >= 1", (samples, every), "vidmem.watch")
@@ -133,7 +137,8 @@ class Watch:
         self._stop_at_memorized, self._sources = stop_at_memorized, sources
         self._call = {"num_inference_steps": 10, **(call or {})}
         self._weights = Path(weights).expanduser() if weights else None
-        items = sorted(listed_clips(self._path), key=lambda item: seed_of("watch", item.clip_id))
+        self._levels = checked_levels(levels, "the argument levels")
+        items = sorted(listed_clips(self._path, self._levels), key=lambda item: seed_of("watch", item.clip_id))
         self._captions = [item.caption for item in items][:samples]
         self._samples, self._batch, self._cache = samples, samples, chosen_cache(cache)
         self._known: TrainingClips | None = None
@@ -194,7 +199,7 @@ class Watch:
             return Look(step, math.nan, math.nan, "", "", time.monotonic() - began, reason=reason)
         clips = np.round(clips.clip(0, 1) * 255).astype(np.uint8)
         if self._known is None:
-            self._known = TrainingClips(self._path, clips.shape[1:4], self._network(), self._sources)
+            self._known = TrainingClips(self._path, clips.shape[1:4], self._network(), self._sources, self._levels)
         found = self._known._findings(clips, self.threshold)
         best = found.sort_values(["verified", "flagged", "score"], ascending=False, kind="stable").iloc[0]
         caption, share = self._captions[int(best["sample"])] if self._prompted else "", float(found["flagged"].mean())
@@ -274,19 +279,23 @@ class TrainingClips:
         shape: frames, height and width of a generated clip.
         weights: file of the SSCD weights, fetched if it is not there.
         sources: the setting `training_sources` of an audit.
+        levels: that key of a source.
 
     Attributes:
         chance: threshold that an audit would calibrate on excerpts of a sample's length, and at least LOWEST.
     """
 
-    def __init__(self, path: Path, shape: tuple[int, ...], weights: Path, sources: str = AUTO):
+    def __init__(self, path: Path, shape: tuple[int, ...], weights: Path, sources: str = AUTO, levels: Any = "auto"):
         if not weights.is_file():
             fetch_weights(WEIGHTS, weights)
         describe, size = Describer(PRESET, weights, torch.get_num_threads()), (shape[1], shape[2])
         self._settings = settings = Settings(
             True, shape[0], size, describe=describe, calibration=Calibration(negatives=_NEGATIVES, duplicate=ALIKE)
         )
-        work = mark_repeats([({"fps": _FPS, "fit": "crop"}, item) for item in listed_clips(path)])
+        work = mark_repeats([({"fps": _FPS, "fit": "crop", "levels": levels}, item) for item in listed_clips(path, levels)])
+        if unread := [item for _, item in work if item.problem.startswith(UNREAD)]:
+            example = f"{unread[0].name} ({unread[0].problem})"
+            warnings.warn(f"vidmem.watch leaves out {some(len(unread), 'training file')}, such as {example}", stacklevel=2)
         listed = training_videos({"frames": shape[0], "size": size, "min_information": 0}, "own", work, whole=True)
         read = [(row, video) for row, video in extract(listed, settings, ["content"]) if video]
         videos = {row["clip_id"]: video for row, video in read}
@@ -300,7 +309,7 @@ class TrainingClips:
             files,
             Corpus({"content": references}, known.footage),
             sources,
-            [own_source(path, _FPS, "crop") | {"split": "member"}],
+            [own_source(path, _FPS, "crop") | {"split": "member", "levels": levels}],
             settings,
         )
         self._corpus = Corpus({"content": references}, known.footage, sources=named)

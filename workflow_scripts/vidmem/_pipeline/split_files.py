@@ -10,6 +10,7 @@ from typing import Any
 import pandas as pd
 
 from .._base.folder_walk import walk_folder
+from .._base.levels import option_text
 from .._base.machine.system import as_typed, relative
 from .._base.store import save_csv, save_json, save_text
 from .._datasets.folders.episode_lists import remove_episode_lists, save_episode_lists
@@ -216,8 +217,7 @@ def audit_command(config: Mapping[str, Any], paths: Mapping[str, Path], has_vide
     words += ["--generated", "SAMPLES"]
     for key in READING_KEYS:
         if key in source:
-            values = source[key] if isinstance(source[key], list) else [source[key]]
-            words += [f"--{key.replace('_', '-')}", ",".join(map(str, values))]
+            words += [f"--{key.replace('_', '-')}", option_text(source[key])]
     for pattern in source.get("include", ()):
         words += ["--include", pattern]
     setting = setting_of(config)

@@ -16,6 +16,7 @@ from .._decide.rules import GRID_REMEDY
 from .._metrics.registry import KINDS, REGIONS
 from .._verify.grades import template_words
 from .phrases import HELD, SIDES, ends, part_of, part_warning, seconds_compared, things, unread, unread_files, unsplit_files
+from .value_ranges import ranges_sentence
 
 Model = Mapping[str, Any]
 """Part of a verdict on one model; see verdict.schema.yaml."""
@@ -48,6 +49,9 @@ def notes_on(model: Model, kinds: tuple[str, ...] = (*KINDS, REGIONS)) -> list[N
         if kind in model and model[kind]["share"] is not None:
             notes += [*_threshold(model, kind), *_matches(model, kind)]
     notes += _coverage(model)
+    if ranges := model.get("levels"):
+        priority = NOT_COMPARED if any("doubt" in found for found in ranges) else EXPLAINS
+        notes.append(Note("levels", priority, {}, ranges_sentence(ranges)))
     if (tries := max(model[kind]["tries"] for kind in KINDS)) > 1:
         notes.append(Note("tries", DETAIL, {"tries": tries}, f"A prompt counts if any of its {tries} samples matches."))
     return sorted(notes, key=lambda note: note.priority)

@@ -35,6 +35,7 @@ from .rate_tables import shares
 from .sample_quality import doubts_of, shared_matches
 from .summary import comparison_of, summary_lines
 from .unread_steps import possible_steps_key
+from .value_ranges import levels_key
 from .verdict_keys import reviewed_key
 
 
@@ -83,7 +84,7 @@ def models_of(run: Results) -> dict[str, dict]:
         model = models[name] = model_verdict(results, files.get(name)) | shared_key(*shared[name])
         add_reading(model, run, name)
         model["motion"] |= recall_keys(run, model)
-        model |= names_part(run, name, model) | _wrong_samples_key(run, name)
+        model |= names_part(run, name, model) | _wrong_samples_key(run, name) | levels_key(run, name)
         add_checkpoints(model, run, name)
         model |= possible_steps_key(results.clips, names_setting(run.settings), model)
         if n_decisions:

@@ -15,6 +15,7 @@ import numpy as np
 from PIL import ExifTags, Image, ImageOps
 from pillow_heif import register_heif_opener
 
+from .._base.levels import option_text
 from .._base.machine.system import stand_in
 from .files import File
 from .size_limits import MAX_FRAME_PIXELS, MAX_IMAGE_PIXELS, MAX_PIXELS_OF_FORMAT, check_size, strips
@@ -49,6 +50,8 @@ class Look(NamedTuple):
     def of(cls, keys: Mapping[str, Any]) -> Look:
         """The look that a part of the configuration states."""
         levels = keys.get("levels", "auto")
+        if isinstance(levels, Mapping):  # a look is a key of caches, so it holds a mean and a deviation as text
+            levels = option_text(levels)
         return cls(keys.get("transparency", "white"), levels if isinstance(levels, str) else tuple(levels))
 
 
@@ -169,7 +172,7 @@ def _scaled(read: Rows, height: int, width: int, levels: str | Sequence[float]) 
         return (np.nan_to_num(read(rows), posinf=0, neginf=0) for rows in strips(height, width))
 
     first = read(slice(0, 1))
-    span = _used_range(parts, first.size * height) if levels == "auto" else None if isinstance(levels, str) else levels
+    span = None if levels == "full" else _used_range(parts, first.size * height) if isinstance(levels, str) else levels
     shifted, (low, high) = span is None and first.dtype.kind != "f", span or (0, 1)
 
     def as_bytes(values: np.ndarray) -> np.ndarray:

@@ -19,6 +19,7 @@ from tqdm import tqdm
 
 from ..._base.hashes import hash_file, hash_frames
 from ..._base.identity import hash_text
+from ..._base.levels import keys_of_side
 from ..._base.machine.devices import Device
 from ..._base.machine.faults import naming_machine_faults
 from ..._base.store import save_json
@@ -109,6 +110,7 @@ def invert(
     weights: Path | str | None = None,
     out: Path | str | None = None,
     progress: bool = True,
+    levels: Any = None,
 ) -> InversionResult:
     """Measure how strongly a model has memorized each item, by InvMM (Ma et al. 2405.05846).
 
@@ -138,6 +140,7 @@ def invert(
         descriptors, weights: the preset of SSCD that compares samples with items, and its weights; see `compare`.
         out: folder for invmm.csv, invmm.json and invmm.html. With a saved model, a second call resumes the first.
         progress: whether the estimate, a progress bar and a line for each finished item are shown.
+        levels: black and white of arrays, or their mean and std; see `compare`.
 
     Raises:
         VidmemError: a wrong argument, no item that can be inverted, or a model that cannot be served. The message says why.
@@ -146,7 +149,7 @@ def invert(
     options = Options(
         adapters=adapters, size=size, frames=frames, fps=fps, guidance=guidance, steps=steps, sampler=sampler,
         arguments=arguments, mode=mode, preset=preset, plan=plan, seed=seed, dtype=dtype, device=device,
-        offload=offload, max_steps=max_steps, descriptors=descriptors, weights=weights, progress=progress,
+        offload=offload, max_steps=max_steps, descriptors=descriptors, weights=weights, progress=progress, levels=levels,
     )  # fmt: skip
     with tempfile.TemporaryDirectory(prefix="vidmem-", ignore_cleanup_errors=True) as scratch, naming_machine_faults():
         folder = Path(scratch) if out is None else Path(out)
@@ -161,7 +164,9 @@ def prepare(items: Any, model: Any, held_out: Any, options: Options, scratch: Pa
         scratch: folder for items that are in memory.
     """
     given = {"training": items} | ({} if held_out is None else {"held-out": held_out})
-    sides = {name: side_of(value, scratch / name) for name, value in given.items()}
+    sides = {
+        name: side_of(value, scratch / name) | keys_of_side({"levels": options.levels}, name) for name, value in given.items()
+    }
     if not is_path(model):
         model = classic_view(model)
         entry = loaded_entry(model, options)

@@ -35,6 +35,7 @@ class Options:
     descriptors: str | None = None
     weights: Path | str | None = None
     progress: bool = True
+    levels: Any = None
 
     def __post_init__(self) -> None:
         if self.size is not None and not (isinstance(self.size, list | tuple) and len(self.size) == 2):

@@ -30,6 +30,7 @@ from ..._video.information import why_empty
 from ..._video.size_limits import strips
 from ...errors import ClipError
 from ..items.item import UNREAD
+from .range_words import DOUBT
 
 Level = float | list[float]
 """The value of black or of white: of all channels, or of each."""
@@ -39,7 +40,7 @@ UNCERTAIN_RANGE = "uncertain_range"
 """Mark of an array whose contrast may be wrong. Descriptors bear that, but distances of pixels do not."""
 AS_IMAGE_FILES: Span = (0, 0)
 """Stands for integers of more than 8 bits that are scaled as those of an image file are."""
-HINT = "state it with levels, such as --generated-levels LOW,HIGH or --training-levels mean=0.13,std=0.31"
+HINT = "state --levels LOW,HIGH or mean=M,std=S (for one side --training-levels or --generated-levels, in Python levels=)"
 FAINT = 0.7
 """Values that stay this close to 0 may be pale images from -1 to 1, or centred images from 0 to 1."""
 INVISIBLE = 0.02
@@ -175,7 +176,7 @@ def _decide(arrays: Sequence[_Array], levels: Any) -> ValueRange:
     if guess is None or (kind == "float" and extent.low < extent.high and max(-extent.low, extent.high) < INVISIBLE):
         return ValueRange(*UNIT, problem=f"an array of {_values(extent)}, whose range is unknown: {HINT}")
     if guess == SIGNED and max(-extent.low, extent.high) < FAINT:
-        return ValueRange(*guess, noticed=f"{_values(extent)} leave the range uncertain", read_as=(UNCERTAIN_RANGE,))
+        return ValueRange(*guess, noticed=f"{DOUBT}{_values(extent)} fill little of that range", read_as=(UNCERTAIN_RANGE,))
     return ValueRange(*guess)
 
 
@@ -226,10 +227,10 @@ def _as_stated(levels: Any, extent: Extent, guess: Span | None) -> ValueRange:
     if is_too_narrow or is_too_wide:
         if guess is None:
             return ValueRange(*UNIT, problem=f"an array whose {conflict}")
-        return ValueRange(*guess, noticed=f"{conflict}, which were not used")
+        return ValueRange(*guess, noticed=f"{DOUBT}{conflict}, which were not used")
     fills_guess = guess is not None and spread > 0.8 * (guess[1] - guess[0])
     if (fills_guess and spread < 0.6 * (high - low)) or not (is_window or fits(extent, (low, high))):
-        return ValueRange(black, white, noticed=f"{conflict}, which were used all the same")
+        return ValueRange(black, white, noticed=f"{DOUBT}{conflict}, which were used all the same")
     return ValueRange(black, white)
 
 

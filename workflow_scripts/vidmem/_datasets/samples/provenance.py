@@ -5,13 +5,14 @@ from __future__ import annotations
 import json
 from typing import Any
 
+from ..arrays.range_words import range_of_item
 from .listing import Made
 from .tiles import UNSPLIT_SHEETS
 
 
 def provenance_of(made: Made) -> dict[str, Any]:
     """What the clip table notes about a clip: its file, and what its list says."""
-    known = {"file": made.file, "read_as": list(made.item.read_as)}
+    known = {"file": made.file, "read_as": list(made.item.read_as), "value_range": range_of_item(made.item)}
     return {"kind": "files", **{key: value for key, value in known.items() if value}, **made.noted}
 
 

@@ -14,6 +14,7 @@ from ..._decide.results import Results
 from ..exhibits.table_files import NOTHING, Exhibit, level_words, number, save_exhibit
 from ..phrases import wrapped
 from ..searched_part import part_warnings
+from ..value_ranges import range_sentences
 from .images import ONE_SIZE
 from .scores import SAMPLES, TRAINING
 from .table import EXACT, SSCD_RATE
@@ -32,7 +33,7 @@ MAX_NAME_LENGTH = 60
 def save_literature(run: Results, table: pd.DataFrame, csv: Path, text: Path) -> None:
     """Save the table as CSV, as Markdown and LaTeX beside that, and as a text for the terminal."""
     shown = table.assign(label=[_label(run, row) for row in table.itertuples()])
-    notes = [*part_warnings(run), *DEFINITIONS, *dict.fromkeys(_notes(shown)), LIMIT]
+    notes = [*part_warnings(run), *DEFINITIONS, *dict.fromkeys(_notes(shown)), *range_sentences(run), LIMIT]
     intervals = f"Parentheses hold {level_words(run.interval.level)} for independent items ({run.interval.method})."
     save_exhibit(str(csv), table, Exhibit(CAPTION, " ".join([*notes, intervals]), _cells(shown, with_intervals=True)))
 

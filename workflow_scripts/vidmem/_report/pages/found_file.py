@@ -13,13 +13,13 @@ import numpy as np
 import pandas as pd
 
 from ..._base.clip_table import clip_row
+from ..._base.levels import checked_levels
 from ..._base.logs import progress
 from ..._calibrate.thresholds import thresholds_of
 from ..._config.audit import Audit
-from ..._datasets.items.item import Item, Place
 from ..._datasets.reading import wanted_of
 from ..._datasets.recording import Recording
-from ..._datasets.whole_file import FILE_SET, file_items, read_file
+from ..._datasets.whole_file import FILE_SET, file_items, item_of_file, read_file
 from ..._metrics.registry import KINDS, metric_of
 from ..._pipeline.decide import decide_on
 from ..._pipeline.extract import extract
@@ -53,7 +53,10 @@ def find_in_corpus(
     comparison, tables = replace(comparison, metrics=(comparison.configured,)), []
     lookup = FileSearch(metric_of(settings.metrics["content"]), comparison, run.settings["search"])
     limits = dict(zip(KINDS, thresholds_of(run.file("thresholds.json"), name, settings.metrics.values()).values()))
-    read: Any = _whole_windows(path, corpus) if settings.whole else read_file(path, corpus, file_items(path, corpus))
+    levels = run.settings.get("clip_levels", "auto")
+    read: Any = (
+        _whole_windows(path, corpus, levels) if settings.whole else read_file(path, corpus, file_items(path, corpus, levels))
+    )
 
     segments: dict[tuple[str, str], pd.DataFrame | None] = {}
 
@@ -88,10 +91,11 @@ def _runs_backwards(row: Mapping[str, Any], segments: pd.DataFrame | None) -> bo
     return len(aligned) > 0 and bool(aligned["speed"].iloc[-1] < 0)
 
 
-def _whole_windows(path: Path, corpus: Mapping) -> Iterator[tuple[dict, Recording]]:
+def _whole_windows(path: Path, corpus: Mapping, levels: str) -> Iterator[tuple[dict, Recording]]:
     """Windows that cover a file, at each rate and fit of the corpus. The last one ends with the file."""
+    item = item_of_file(path, levels)
     for manner, (fps, fit) in enumerate(sorted({(source["fps"], source["fit"]) for source in corpus["sources"]})):
-        item, wanted = Item("", FILE_SET, "folder", Place(str(path))), wanted_of(dict(corpus), {"fps": fps, "fit": fit})
+        wanted = wanted_of(dict(corpus), {"fps": fps, "fit": fit, "levels": checked_levels(levels)})
         try:
             seconds = (whole := Recording.of_item(item, wanted)).seconds()
             frames = max(1, int(seconds[0] * whole.fps + 1e-6)) if seconds else sum(1 for _ in whole.pictures(range(2**31)))

@@ -72,9 +72,9 @@ def write_settings(given: argparse.Namespace) -> Path:
     paths = {side: seen_from(file.parent, str(folder)) for side, folder in folders.items()}
     if (file.parent / "audit.yaml").exists() or (stored and paths != {side: keys["path"] for side, keys in former.items()}):
         raise VidmemError("a new name for other folders", "other results", str(file.parent), "add --name NAME")
-    keys = argparse.Namespace(**vars(given), grid=None)
+    keys = argparse.Namespace(**vars(given), grid=None, held_out_levels=given.against_levels)
     settings = settings_of_sides(
-        file.parent.name, {side: reading_keys(one, keys, former.get(side, {})) for side, one in folders.items()}
+        file.parent.name, {side: reading_keys(one, keys, former.get(side, {}), side) for side, one in folders.items()}
     )
     for source in settings["corpora"]["training"]["sources"]:
         source["path"] = paths[source["name"]]

@@ -15,6 +15,7 @@ import yaml
 
 from ..._base.code_location import workflow_folder
 from ..._base.identity import slug
+from ..._base.levels import SIDE_OPTIONS
 from ..._base.machine.system import DEVICE, WINDOWS, relative
 from ..._config.checks import OF_FOLDERS
 from ..._config.completion import complete_config
@@ -103,15 +104,16 @@ def stored_configuration(given: argparse.Namespace) -> tuple[Path, _Keys]:
 
 def configuration_of(given: argparse.Namespace, others: Sequence[str], file: Path, stored: _Keys) -> _Keys:
     """The content of that file for the folders as they are now; see write_audit."""
-    from .folder_options import READING
-
     generated = given.generated or []
     labels = labels_of(generated)
     former = {source["name"]: source for source in stored.get("corpora", {}).get("training", {}).get("sources", ())}
     folders = {name: folder for name, folder in (("training", given.training), ("held-out", given.held_out)) if folder}
-    sources = {name: reading_keys(folder, given, former.get(name, {})) for name, folder in folders.items()}
+    sources = {name: reading_keys(folder, given, former.get(name, {}), name) for name, folder in folders.items()}
     known = stored.get("models", {})
-    models = {label: reading_keys(folder, given, known.get(name_of(label), {})) for label, folder in zip(labels, generated)}
+    models = {
+        label: reading_keys(folder, given, known.get(name_of(label), {}), "generated")
+        for label, folder in zip(labels, generated)
+    }
     settings = with_source_keys(file.parent.name, sources, models)
     for label in _loaded_labels(given):
         from ..._base.machine.installed import require
@@ -130,7 +132,7 @@ def configuration_of(given: argparse.Namespace, others: Sequence[str], file: Pat
     _check_same(file, stored, settings)
     for name in map(name_of, labels):
         settings["models"][name] |= _first_frames(given, known.get(name, {}), file)
-    if kept := sorted({key for keys in own for key in keys.keys() & READING if getattr(given, key) is None}):
+    if kept := _kept_keys(own, given):
         print(f"These keys of {file} still hold: {', '.join(kept)}. Delete them there to have them guessed.", file=sys.stderr)
     settings |= labels_section(given, stored, file) | training_sources(given, stored) | _sample_names(given, stored)
     settings |= {"gpus": "all"} if not stored or "gpus" in stored else {}
@@ -259,11 +261,21 @@ def _shown(text: str) -> str:
     return label if len(label) <= _LONGEST_LABEL else f"…{label[1 - _LONGEST_LABEL :]}"
 
 
-def reading_keys(folder: Path, given: argparse.Namespace, former: _Keys) -> _Keys:
+def _kept_keys(folders: Sequence[_Keys], given: argparse.Namespace) -> list[str]:
+    """The keys of READING that come from the stored configuration, and not from this command."""
+    from .folder_options import READING
+
+    of_sides = [getattr(given, option, None) for option in SIDE_OPTIONS.values()]
+    stated = ((key, keys[key]) for keys in folders for key in keys.keys() & READING if getattr(given, key) is None)
+    return sorted({key for key, value in stated if key != "levels" or value not in of_sides})
+
+
+def reading_keys(folder: Path, given: argparse.Namespace, former: _Keys, side: str) -> _Keys:
     """The path of a folder, and the keys of READING: from the command line, else as they were."""
     from .folder_options import READING
 
     stated = {key: former.get(key) if getattr(given, key) is None else getattr(given, key) for key in READING}
+    stated["levels"] = getattr(given, SIDE_OPTIONS[side], None) or stated["levels"]
     return {"path": str(folder)} | {key: value for key, value in stated.items() if value is not None}
 
 

@@ -5,10 +5,11 @@ from __future__ import annotations
 import argparse
 import re
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from pathlib import Path
 from typing import Any, NoReturn
 
+from ..._base.levels import SIDE_OPTIONS, checked_levels
 from ...errors import VidmemError
 
 
@@ -39,10 +40,11 @@ def _shaped(pattern: str, expected: str, read: Callable[[str], Any] = str) -> Ca
     return checked
 
 
-def _levels(text: str) -> str | list[float]:
-    return [float(end) for end in text.split(",")] if "," in text else text
+def _levels(text: str) -> Any:
+    return checked_levels(text, "--levels")
 
 
+LEVELS: dict[str, Any] = {"type": _levels, "metavar": "LOW,HIGH"}
 POSITIVE = _shaped(r"(?=.*[1-9])\d*\.?\d+", "a number above 0", float)
 COUNT = _shaped(r"[1-9]\d*", "a whole number above 0", int)
 SCORE = _shaped(r"0?\.\d+|[01](\.0*)?", "a number from 0 to 1", float)
@@ -53,8 +55,7 @@ READING: dict[str, dict[str, Any]] = {
     "grid": {"type": _shaped(r"auto|none|[1-9]\d?x[1-9]\d?", "auto, none, or rows and columns such as 1x3"),
              "metavar": "ROWSxCOLUMNS", "help": "how samples are split into tiles; or none"},
     "transparency": {"choices": ["white", "black", "stored"], "help": "what lies behind transparent parts"},
-    "levels": {"type": _shaped(r"auto|full|-?\d+(\.\d+)?,-?\d+(\.\d+)?", "auto, full or LOW,HIGH", _levels),
-               "metavar": "LOW,HIGH", "help": "black and white of 16-bit images; or full"},
+    "levels": LEVELS | {"help": "black and white of arrays and 16-bit images; or mean=M,std=S if standardized; or full"},
     "caption_lines": {"choices": ["all", "first"], "help": "lines of a text that are the caption"},
     "caption_extension": {"type": _shaped(r"\.\w+", "an ending such as .caption"), "metavar": ".EXT", "help": "of captions"},
     "repeats": {"type": _shaped("true|false", "true or false", "true".__eq__), "metavar": "{true,false}",
@@ -95,6 +96,12 @@ def _add_first_pass(parser: argparse._ActionsContainer) -> None:
     )
 
 
+def add_side_levels(parser: argparse._ActionsContainer, sides: Iterable[str]) -> None:
+    """Give a parser the options that state the levels of one side."""
+    for side in sides:
+        parser.add_argument(f"--{side}-levels", **LEVELS, help=f"--levels for the {side} data alone")
+
+
 def add_options(parser: argparse.ArgumentParser) -> None:
     """Give a parser the options of an audit of folders."""
     data = parser.add_argument_group(
@@ -128,6 +135,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
         group = parser.add_argument_group(title)
         for key, how in options.items():
             group.add_argument(f"--{key.replace('_', '-')}", **how)
+    add_side_levels(group, SIDE_OPTIONS)
 
 
 def add_duplicate_options(parser: argparse.ArgumentParser, splits: bool) -> None:
@@ -148,3 +156,4 @@ def add_duplicate_options(parser: argparse.ArgumentParser, splits: bool) -> None
     group = parser.add_argument_group("overriding what the inventory says was guessed")
     for key in (key for key in READING if key != "grid"):
         group.add_argument(f"--{key.replace('_', '-')}", **READING[key])
+    group.add_argument("--against-levels", **LEVELS, help="--levels for the other set alone")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
@@ -13,6 +13,7 @@ from pathlib import Path
 from ..._base.machine.faults import suppress_file_faults
 from ..._base.text import on_one_line, short_name, some
 from ..._config.schema import Config
+from ..._datasets.arrays.range_words import range_in_words, range_of_item
 from ..._datasets.folders.folder import FORKED, NO_FOOTAGE, PREVIEW, SAVED_INPUT, SIDE_FILES
 from ..._datasets.folders.lerobot import EPISODES, LEFTOVER, UNKNOWN_EPISODES
 from ..._datasets.folders.logged_samples import EVENT_FILES
@@ -122,7 +123,7 @@ def folder_lines(title: str, keys: Config, items: Sequence[Item], caption: str, 
     found = some(len(videos), "video") + _duration(videos), some(len(images), "image"), some(captioned, caption)
     first = f" (its first {LISTED_FILES:,} files)" * (len(items) == LISTED_FILES)
     lines = {
-        "read as": "; ".join([*_guesses(read, videos, caption), *_looks(images, Look.of(keys))]),
+        "read as": "; ".join([*_guesses(read, videos, caption), *_ranges(read), *_looks(images, Look.of(keys))]),
         "not split": ", ".join(_first([_path(pattern) for pattern in keys.get("unsplit", ())])),
         "left out": ", ".join(_first([_path(pattern) for pattern in keys.get("exclude", ())])),
         side_files: _ignored(item for item in items if item.problem),
@@ -227,6 +228,11 @@ def _parts_of_files(marked: defaultdict[str, list[Item]]) -> Iterator[str]:
         yield f"{some(len(lines), 'row')} with wrong times, read to the end of the file, such as line {lines[0]}"
     if clips := marked[ALREADY_CUT]:
         yield f"{files(clips, 'whole file')}, because the listed times lie outside them (a column start_s always counts)"
+
+
+def _ranges(items: Sequence[Item]) -> list[str]:
+    counts = Counter(range_in_words(found) for found in map(range_of_item, items) if found)
+    return [f"{some(count, 'item')} with " * (len(counts) > 1) + f"{words} (levels)" for words, count in counts.items()]
 
 
 def _looks(images: Sequence[Item], look: Look) -> Iterator[str]:
