@@ -41,7 +41,10 @@ def _shaped(pattern: str, expected: str, read: Callable[[str], Any] = str) -> Ca
 
 
 def _levels(text: str) -> Any:
-    return checked_levels(text, "--levels")
+    try:
+        return checked_levels(text)
+    except VidmemError as error:  # argparse would drop its words
+        raise argparse.ArgumentTypeError(f"{str(error).splitlines()[0].replace('Expected', 'expected')}, got {text}") from error
 
 
 LEVELS: dict[str, Any] = {"type": _levels, "metavar": "LOW,HIGH"}
