@@ -33,7 +33,7 @@ LATENT_CHANNELS = {4, 8, 12, 16, 32, 48, 128}
 
 def _check_pixels(pixels: np.ndarray, shape: tuple[int, ...], where: str) -> None:
     """Raise VidmemError if a batch of this shape, with the type of `pixels`, holds no images or videos."""
-    from .._datasets.formats.arrays import SIDE, axes_of
+    from .._datasets.arrays.layout import SIDE, axes_of
 
     if len(shape) in (4, 5) and axes_of(shape, pixels.dtype):
         return

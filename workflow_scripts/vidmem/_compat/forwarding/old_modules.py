@@ -68,7 +68,7 @@ MOVED = {
     "config": "_config.schema _config.completion _config.coverage _config.model_locations _config.checks",
     "corpus._alpha_tracks": "_video.alpha_tracks",
     "corpus._archives": "_datasets.formats.archives _datasets.formats.tars",
-    "corpus._arrays": "_datasets.formats.arrays",
+    "corpus._arrays": "_datasets.arrays.batches _datasets.arrays.layout",
     "corpus._at_model_size": "_datasets.at_model_size",
     "corpus._captions": "_datasets.folders.captions _base.lists.list_cells _datasets.folders.caption_lists",
     "corpus._contents": "_datasets.formats.contents",
@@ -86,7 +86,7 @@ MOVED = {
     "corpus._shapes": "_datasets.formats.shapes",
     "corpus._split_folder": "_duplicates.split.folder",
     "corpus._tree": "_datasets.folders.tree _datasets.formats.archives _datasets.items.item _datasets.folders.masks"
-    " _datasets.folders.unread_files _datasets.formats.tars",
+    " _datasets.folders.unread_files _datasets.folders.endings _datasets.formats.tars",
     "corpus.availability": "_datasets.availability",
     "corpus.cifar10": "_datasets.formats.cifar10",
     "corpus.clip_frames": "_datasets.clip_frames",

@@ -12,11 +12,13 @@ from typing import TYPE_CHECKING, BinaryIO
 from ..._base.machine.faults import raise_if_machine_fault
 from ..._video.files import POINTER, POINTER_START
 from ...errors import ClipError
-from ..formats.embedded import BLOCK_BYTES, DOCUMENT_BYTES, embeds_images, searched_bytes
+from ..arrays.containers.signatures import START_BYTES
+from ..formats.embedded import DOCUMENT_BYTES, embeds_images, searched_bytes
 from ..items.guesses import Guesses, spread
 from ..items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, is_event_file
+from .endings import DOCUMENTS, PLAIN, inner_ending
 from .tree import ARRAYS, Tree, is_archive
-from .unread_files import CACHES, DOCUMENTS, PLAIN, START_BYTES, TORCH_FILE, inner_ending, is_beside
+from .unread_files import TORCH_FILE, is_cached, namesake_of
 
 if TYPE_CHECKING:
     from ..formats.archives import Member
@@ -31,8 +33,6 @@ ABOUT_DATA = re.compile(
     re.I,
 )
 """Names of files that describe training data or a training. No trainer reads them."""
-PIXEL_TENSOR = re.compile(rb'"(image|img|video|frame|sample|pixel|pixel_value)s?(_?\d+)?":\s*\{\s*"dtype"')
-"""A tensor in the header of a safetensors file that is no weight."""
 OWN_PAGE = re.compile(rb"""'unsafe-inline'">\s*<title>(Memorization audit|Duplicates|Dataset inference|Search results|InvMM)""")
 """How a page of vidmem begins. One that is saved beside the files which it shows must not change the next answer."""
 PROBED = 50
@@ -51,7 +51,7 @@ def embedding_files(tree: Tree, files: Iterable[Path], stems: Container[Path], o
         if not _is_searched(tree.name(path), of_samples) or (is_event_file(path) and not tree.is_member(path)):
             continue
         # An annotation may repeat its own image, as LabelMe's do.
-        if of_samples or path.suffix.lower() in DOCUMENTS or not is_beside(path, stems):
+        if of_samples or path.suffix.lower() in DOCUMENTS or not namesake_of(path, stems):
             by_ending[path.suffix.lower()].append(path)
     found: dict[Path, str] = {}
     with Guesses("embedded", tree.root) as guesses:
@@ -82,7 +82,7 @@ def _is_searched(name: str, of_samples: bool) -> bool:
     ending = inner_ending(own)
     if ending in PLAIN or ending in ARRAYS or ending in VIDEO_SUFFIXES or is_archive(own):
         return False
-    if NO_ITEMS.search(own) or CACHES.search(name):
+    if NO_ITEMS.search(own) or is_cached(name):
         return False
     return of_samples or not (ABOUT_DATA.search(own) or is_event_file(own))
 
@@ -124,7 +124,7 @@ def _search(name: str, file: BinaryIO, length: int = 0) -> str:
         return _doubt(name, POINTER)
     try:
         if start[4:10] == b'\0\0\0\0{"':  # safetensors, whose metadata may have a thumbnail
-            found = bool(PIXEL_TENSOR.search(file.read(BLOCK_BYTES)))
+            found = False
         elif start.startswith(b"PK\3\4") and not TORCH_FILE.match(start):
             found = any(map(_is_shown, zipfile.ZipFile(file).namelist()))
         elif blocks := file_blocks(file):

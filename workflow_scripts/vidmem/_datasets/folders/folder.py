@@ -11,7 +11,7 @@ import re
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
-from functools import cached_property
+from functools import cached_property, partial
 from itertools import groupby
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
@@ -19,12 +19,14 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from ..._base.folder_walk import ATTRIBUTES, Entry
 from ..._video.headers import is_animated
 from ...errors import ClipError
+from ..arrays.sides import OTHER_SIDE
 from ..items.guesses import Guesses, spread
 from ..items.item import (
     IMAGE_SUFFIXES,
     JOINED_TARS,
     UNREAD,
     UNREAD_ARCHIVES,
+    UNREAD_ARRAYS,
     USUAL_IMAGES,
     USUAL_VIDEOS,
     VIDEO_SUFFIXES,
@@ -33,10 +35,11 @@ from ..items.item import (
     make_item,
     readable,
 )
-from ..items.places import ARRAY, FRAMES, numbered, parse_part, part_text
+from ..items.places import FRAMES, numbered, parse_part, part_text
 from ..trainers.other_trainers import OTHER_TRAINER
 from ..trainers.sample_names import read_paths
 from ..trainers.saved_inputs import saved_inputs
+from .array_files import ArrayFiles
 from .captions import Caption, FolderCaptions
 from .embedding_files import EMBEDDED_IMAGES, embedding_files, why_member_embeds
 from .folder_segments import FolderSegments
@@ -49,7 +52,6 @@ from .sequences import (
     KEPT_APART,
     LARGEST_STEP,
     NONE,
-    ROUGH,
     SITTING,
     SMOOTH,
     continuity,
@@ -57,8 +59,8 @@ from .sequences import (
     rate_of,
     taken_apart,
 )
-from .tree import ARRAYS, HIDDEN, MASK, Tree, is_archive
-from .unread_files import CACHES, is_beside, may_hold_footage, why_unread
+from .tree import HIDDEN, MASK, Tree, is_archive
+from .unread_files import may_hold_footage, why_unknown, why_unread
 
 if TYPE_CHECKING:
     import numpy as np
@@ -73,10 +75,8 @@ FORKED = "macOS keeps attributes of a file in it"
 PREVIEW = "the preview of"
 """How the problem of a picture begins that lies beside a video of its name."""
 SAVED_INPUT = "an input that a trainer saved beside its samples"
-SIDE_FILES = (NO_FOOTAGE, FORKED, PREVIEW, HIDDEN, MASK, LEFTOVER, SAVED_INPUT)
+SIDE_FILES = (NO_FOOTAGE, FORKED, PREVIEW, HIDDEN, MASK, LEFTOVER, SAVED_INPUT, OTHER_SIDE)
 """How the problems of files begin that are no images or videos of their own."""
-PROBED = 50
-"""If so many arrays beside images are caches, the others are not opened."""
 MONTHS = "january|february|march|april|may|june|july|august|september|october|november|december"
 NO_REPEATS = re.compile(rf"(128|224|256|384|512|640|720|768)_.*|[0-9]{{3}}_[A-Z]{{4,5}}|[0-9]+_(?i:{MONTHS})([^a-z].*)?", re.S)
 """Folders that are named after a resolution, by a camera, or after a day."""
@@ -115,7 +115,7 @@ class Folder:
         self.tree = Tree(source, self._matters)
         self.captions = FolderCaptions(self.tree.entries, wanted, source["captions"], self.tree, source)
         files = [entry.path for entry in self.tree.entries if entry.path.suffix.lower() in wanted]
-        self._stems = {path.with_suffix("") for path in files}
+        self._stems = {path.with_suffix(""): path for path in files}
         videos = [path for path in files if path.suffix.lower() in VIDEO_SUFFIXES]
         named = {name: video for video in videos for name in (video, video.with_suffix(""))}
         images = (path for path in files if path.suffix.lower() in IMAGE_SUFFIXES) if videos else ()
@@ -140,7 +140,7 @@ class Folder:
             self._masks = masks_among(self.tree, visible, guesses)
             self._footage = [path for path in visible if path not in self._masks]
             self.videos = {frames.paths[0]: frames for frames in self._videos(guesses)}
-            self._batches = self._arrays(guesses)
+            self._arrays = ArrayFiles(source | {"sequences": self.sequences}, self.tree, self._others, self._stems, guesses)
             self._tables = MediaTables(
                 source, self.tree, (path for path in loose if path not in self._episodes.tables), guesses
             )
@@ -151,13 +151,18 @@ class Folder:
         return bool(why_member_embeds(name, member, self._of_samples))
 
     @cached_property
-    def _unread(self) -> dict[Path, str]:
-        """What why_unread says of each visible file that is read neither as footage nor for captions."""
+    def _others(self) -> list[Path]:
+        """The visible files that are no images or videos by their names."""
         footage = self.wanted | VIDEO_SUFFIXES
         paths = (entry.path for entry in self.tree.entries if not entry.problem and entry.path.suffix.lower() not in footage)
-        read = {*self.captions.files, *self._tables.paths, *self._episodes.items}
-        others = (path for path in paths if path not in read and not self.tree.is_hidden(path))
-        return {path: why_unread(self.tree, path, self._stems) for path in others}
+        return [path for path in paths if not self.tree.is_hidden(path) and not path.name.startswith(ATTRIBUTES)]
+
+    @cached_property
+    def _unread(self) -> dict[Path, str]:
+        """What why_unread says of each visible file that is read neither as footage nor for captions."""
+        read = {*self.captions.files, *self._tables.paths, *self._episodes.items, *self._arrays.paths}
+        others = (path for path in self._others if path not in read)
+        return {path: "" if path in self._arrays.side_files else why_unread(self.tree, path, self._stems) for path in others}
 
     @cached_property
     def _embedding(self) -> dict[Path, str]:
@@ -165,22 +170,28 @@ class Folder:
         side_files = (path for path, why in self._unread.items() if not why)
         return embedding_files(self.tree, side_files, self._stems, self._of_samples)
 
+    @cached_property
+    def _unknown(self) -> dict[Path, str]:
+        """The remaining files that are not known to hold something else than images."""
+        rest = (path for path, why in self._unread.items() if not why and path not in self._embedding)
+        rest = (path for path in rest if path not in self._arrays.side_files)
+        return {path: why for path in rest if (why := why_unknown(self.tree, path, () if self._of_samples else self._stems))}
+
     def joins_images(self) -> bool:
         """Whether some images, in files or in an array, are taken for the frames of a video."""
-        arrays = (batch[-1] for batches in self._batches.values() if isinstance(batches, list) for batch in batches)
-        return bool(self.videos) or any(how in (ROUGH, SMOOTH) for how in arrays)
+        return bool(self.videos) or self._arrays.joins_images()
 
     def items(self) -> Iterator[Item]:
         """Yield an item for every image and video, and one with a problem for every other file but those of captions."""
         joined = {path for frames in self.videos.values() for path in frames.paths}
         alone = Counter(path.parent for path in self.videos)
         made = {first: self._of_frames(frames, alone[first.parent] == 1) for first, frames in self.videos.items()}
-        captions = {path: self.captions.of_array(path) for path, own in self._batches.items() if isinstance(own, list) and own}
+        captions = {path: self.captions.of_array(path) for path in self._arrays.listed}
         for entry in self.tree.entries:
             if entry.path in made:
                 yield made[entry.path]
-            elif entry.path in self._batches and not entry.problem:
-                yield from self._of_arrays(entry, captions.get(entry.path, Caption()))
+            elif entry.path in self._arrays.paths:
+                yield from self._arrays.items(entry.path, captions.get(entry.path, Caption()), partial(self._item, entry.path))
             elif entry.path in self._logged.paths:
                 yield from self._logged.items(entry.path, self._saved_inputs)
             elif entry.path in self._tables.paths:
@@ -224,11 +235,13 @@ class Folder:
             caption = self.captions.of_side_file(path) if problem else self.captions.of_file(path, self._preview_of.get(path))
         mark = "unread_files" if problem.startswith(UNREAD) else "side_files" if problem in (HIDDEN, MASK) else ""
         packed = UNREAD_ARCHIVES * (entry.problem.startswith(UNREAD) and is_archive(path.name))
-        embedded = EMBEDDED_IMAGES * (problem.startswith(UNREAD) and path in self._embedding)
+        content = EMBEDDED_IMAGES * (problem.startswith(UNREAD) and path in self._embedding)
+        if path in self._unknown:
+            content = UNREAD_ARRAYS
         if not problem and self._has_named_inputs:
             mark = "named_inputs"
         about = {"problem": problem, "status": entry.status or "skipped"}
-        return self._item(path, self.tree.name(path), self.tree.place(path), caption, mark, packed, embedded, **about)
+        return self._item(path, self.tree.name(path), self.tree.place(path), caption, mark, packed, content, **about)
 
     @cached_property
     def _has_named_inputs(self) -> bool:
@@ -241,7 +254,7 @@ class Folder:
         if path.name.startswith(ATTRIBUTES):
             return FORKED
         if ending not in self.wanted:
-            why = self._unread.get(path) or self._embedding.get(path)
+            why = self._unread.get(path) or self._embedding.get(path) or self._unknown.get(path)
             return (
                 f"{UNREAD}: {why}" if why else f"{NO_FOOTAGE} {' '.join(sorted(self.wanted & (USUAL_IMAGES | USUAL_VIDEOS)))}"
             )
@@ -338,60 +351,3 @@ class Folder:
         joined = JOINED_TARS * any(map(self.tree.is_joined, frames.paths))
         name = self.tree.name(folder if own else folder / f"{before}{start}-{last}{after}")
         return self._item(named, name, place, self.captions.of_frames(named, first), "frames", "archives" * bool(part), joined)
-
-    def _arrays(self, guesses: Guesses) -> dict[Path, list[list] | dict[str, str]]:
-        """What _batches_in finds of the arrays. One with the name of an image is its cache, unless it has several frames."""
-        found = (entry.path for entry in self.tree.entries if entry.path.suffix.lower() in ARRAYS and not entry.problem)
-        own, beside = list[Path](), list[Path]()
-        for path in (path for path in found if not self.tree.is_member(path) and not self.tree.is_hidden(path)):
-            if self.tree.included(name := self.tree.name(path)) or not CACHES.search(name):
-                (beside if is_beside(path, self._stems) and not self.tree.included(name) else own).append(path)
-
-        def is_batch(path: Path) -> bool:
-            batches = self._batches_in(path, guesses)
-            return isinstance(batches, list) and any(items * frames > 1 for _, items, frames, *_ in batches)
-
-        own += filter(is_batch, beside) if any(map(is_batch, spread(beside, PROBED))) else ()
-        return {path: self._batches_in(path, guesses) for path in own}
-
-    def _batches_in(self, path: Path, guesses: Guesses) -> list[list] | dict[str, str]:
-        """For each array of pixels the fields of its Batch, and how its items continue each other; or why it is not read."""
-
-        def guess() -> list[list] | dict[str, str]:
-            from ..formats.arrays import batches_in
-
-            try:
-                return [[*batch, self._continuity_of(path, *batch)] for batch in batches_in(path, self.tree.most_gb)]
-            except ClipError as error:
-                return {"problem": f"{UNREAD}: {error.reason}", "status": error.status}
-
-        return guesses.of(f"array {self.tree.most_gb} {self.sequences}", [path], guess)
-
-    def _continuity_of(self, path: Path, key: str, items: int, frames: int, low: int, high: int) -> int:
-        from ..formats.contents import glimpses
-
-        def frame(number: int) -> np.ndarray | None:
-            return next(iter(glimpses(Place(str(path), part_text(ARRAY, 0, key, number, low, high)))), None)
-
-        if frames > 1 or self.sequences == "never" or items < 2:
-            return NONE
-        return SMOOTH if self.sequences == "always" else continuity(items, frame) if items >= FEWEST else NONE
-
-    def _of_arrays(self, entry: Entry, caption: Caption) -> Iterator[Item]:
-        path, batches = entry.path, self._batches[entry.path]
-        if isinstance(batches, dict) or not batches:
-            yield self._of_file(Entry(path, batches["problem"], batches["status"]) if isinstance(batches, dict) else entry)
-            return
-        from ..._video.images import SCALED
-        from ..formats.arrays import prompts_in
-
-        for key, items, frames, low, high, found in batches:
-            how, mark = (NONE, KEPT_APART[found]) if found in KEPT_APART else (found, "")
-            prompts = prompts_in(path, items) if self.captions.how == "sidecar" and not how else []
-            noticed = "; ".join(filter(None, (caption.noticed, f"levels {SCALED}" * (low == high and frames == 1 and not how))))
-            name = self.tree.name(path) + f"/{key}" * (len(batches) > 1)
-            rate = rate_of(self.source, items if how else frames, 1, how or SMOOTH) if how or frames > 1 else 0
-            for number in [-1] if how else range(items):
-                place = Place(str(path), part_text(ARRAY, rate, key, number, low, high))
-                own = caption._replace(text=prompts[number] if prompts else caption.text, noticed=noticed)
-                yield self._item(path, name + f"#{number}" * (not how and items > 1), place, own, "arrays", mark)

@@ -11,6 +11,7 @@ from functools import cache, reduce
 from itertools import combinations
 
 from ..items.item import VIDEO_SUFFIXES
+from .endings import TENSORS
 from .roles import (
     BARE,
     CACHES,
@@ -30,9 +31,8 @@ from .roles import (
 )
 from .set_files import SetFiles, is_footage
 from .tree import ARRAYS, is_archive
-from .unread_files import TENSORS
 
-CACHE_ENDINGS = (*ARRAYS, *TENSORS, ".safetensors", ".cache")
+CACHE_ENDINGS = (*ARRAYS, *TENSORS, ".cache")
 """Trainers add a size, a model or a hash to the names of such files: cat_0512x0512_sdxl.npz."""
 PROJECT_ENDINGS = (".py", ".sh", ".bat", ".toml", ".md", ".ipynb", ".log")
 """train.py does not describe images/train.jpg."""

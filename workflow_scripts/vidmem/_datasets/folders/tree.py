@@ -13,12 +13,14 @@ from typing import TYPE_CHECKING, Any
 
 from ..._base.folder_walk import ATTRIBUTES, Entry, walk_folder
 from ..._base.machine.faults import suppress_file_faults
-from ..._video.files import File, check_file
+from ..._video.files import File, check_file, open_content
 from ...errors import ClipError, VidmemError
+from ..arrays.containers.signatures import START_BYTES, may_be_container
 from ..formats.cells import holds_media
 from ..items.guesses import Guesses
 from ..items.item import UNREAD, Place, is_event_file
 from ..items.places import MEMBER, part_text
+from .endings import rules_out_arrays
 
 if TYPE_CHECKING:
     from ..formats.archives import Archive, Member
@@ -47,7 +49,18 @@ def is_archive(name: str) -> bool:
 
 def is_packed(path: Path | str) -> bool:
     """Whether a file holds many samples: an archive, an array, an event file or a Parquet file. It may stand for a folder."""
-    return is_archive(Path(path).name) or Path(path).suffix.lower() in ARRAYS or is_event_file(path) or holds_media(Path(path))
+    path = Path(path)
+    if is_archive(path.name) or path.suffix.lower() in ARRAYS or is_event_file(path) or holds_media(path):
+        return True
+    return not rules_out_arrays(path.name) and may_be_container(path.name, _start_of(path))
+
+
+def _start_of(file: File) -> bytes:
+    with suppress_file_faults(OSError, ValueError):
+        if isinstance(file, bytes) or file.is_file():  # opening a pipe would wait for ever
+            with open_content(file) as content:
+                return content.read(START_BYTES)
+    return b""
 
 
 def matcher(patterns: Iterable[str]) -> Callable[[str], bool]:
@@ -146,6 +159,12 @@ class Tree:
         from ..formats.archives import bytes_of
 
         return bytes_of(self.member(path), most)
+
+    def start(self, path: Path) -> bytes:
+        """The first bytes of a file or a member, which tell its format; none if they cannot be read."""
+        with suppress_file_faults(ClipError):
+            return _start_of(self.content(path, START_BYTES))
+        return b""
 
     def is_joined(self, path: Path) -> bool:
         """Whether a path lies behind the first end mark of a tar."""

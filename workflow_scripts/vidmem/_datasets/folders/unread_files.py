@@ -1,13 +1,13 @@
 """Whether a file that is not read may hold images or videos, and what would make it readable.
 
-This module goes by names and first bytes; embedding_files.py searches the files that pass. Standard library only.
+`why_unread` knows formats by their names and first bytes, and embedding_files.py searches the files that pass.
+`why_unknown` then names whatever is not known to be something else. Standard library only.
 """
 
 from __future__ import annotations
 
-import os
 import re
-from collections.abc import Container
+from collections.abc import Container, Mapping
 from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -15,7 +15,10 @@ from typing import TYPE_CHECKING
 from ..._base.machine.faults import suppress_file_faults
 from ..._video.files import POINTER, POINTER_START, open_content
 from ...errors import ClipError
+from ..arrays.containers.signatures import START_BYTES, may_be_container
+from ..arrays.hints import CACHE_FOLDER, OTHER_DATA, suggests_images, suggests_other_data, words_of
 from ..items.item import is_event_file
+from .endings import KNOWN, TENSORS, inner_ending, rules_out_arrays
 from .tree import ARRAYS, CHECKPOINTS, Tree, is_archive
 
 if TYPE_CHECKING:
@@ -23,110 +26,151 @@ if TYPE_CHECKING:
 
 FORMATS = {
     "unpack it": ".7z .rar .zst .lz4 .iso .z01 .001",
-    "save its images or videos as files": ".arrow .tfrecord .tfrecords .h5 .hdf5 .mdb .lmdb .rec .mat .mds .beton .zarr",
-    "convert it to PNG": ".dcm .dicom .nii .nii.gz .nrrd .mha .svs .fits .exr .hdr .psd .xcf .jxl .tga .dds .qoi .jpf .jpx "
+    "save its images or videos as files": ".arrow .tfrecord .tfrecords .rec .mds .beton .zarr",
+    "save its images as .npy, with h5py and numpy.save": ".h5 .hdf5",
+    "save its images as .npy, with scipy.io.loadmat and numpy.save": ".mat",
+    "save its images as files, with the package lmdb": ".mdb .lmdb",
+    "convert it to .npy, with nibabel and numpy.save, slices first": ".nii .nii.gz",
+    "convert it to .npy, with pydicom and numpy.save": ".dcm .dicom",
+    "convert it to PNG": ".nrrd .mha .svs .fits .exr .hdr .psd .xcf .jxl .tga .dds .qoi .jpf .jpx "
     ".dng .cr2 .cr3 .nef .arw .raf .orf .rw2 .raw",
     "convert it to MP4": ".mxf .y4m .yuv .rm .rmvb .dv .h265 .265 .264 .av1 .braw .r3d .insv .nut .mj2",
 }
 """What makes a file readable -> endings of formats that hold images or videos, and that are not read."""
 REMEDIES = {ending: remedy for remedy, endings in FORMATS.items() for ending in endings.split()}
-PLAIN = frozenset(
-    ".txt .caption .toml .ini .log .out .err .srt .vtt .py .pyc .sh .js .css .so .dll .exe .whl .jar .ttf .otf .thm .lrv .lrf "
-    ".xmp .m4a .m4b .aac .mp3 .wav .flac .weba .mka .opus .ogg".split()
-)
-"""Endings of captions, logs, programs, previews and sound. They are never opened: an image in them is an icon or a cover."""
-DOCUMENTS = frozenset(".pdf .ipynb .html .svg .db .sqlite .docx .pptx .xlsx .xlsm .odt .odp .ods".split())
-"""Endings of formats that often have images inside."""
-KNOWN = PLAIN | DOCUMENTS | set(".json .jsonl .csv .tsv .yaml .yml .xml .md .safetensors".split())
-"""Endings of files that are no image, video or archive under a wrong name."""
 TORCH_FILE = re.compile(rb"PK\x03\x04.{26}[^/]*/data\.pkl", re.S)
 """How a file of torch.save begins, whatever its ending."""
-TENSORS = (".pt", ".pth", ".ckpt", ".bin", ".pkl", ".pickle", ".keras")
-OF_PIXELS = re.compile(r"(^|[^a-z])((data|test)_batch|images|imgs|videos|frames|samples|^sample|pixels)([^a-z]|$)", re.I)
-"""Names of files of TENSORS that hold pixels and no weights. Nobody knows without running their code."""
 FOOTAGE = re.compile(
     rb"\xff\xd8\xff|\x89PNG|GIF8|RIFF....(WEBP|AVI )|....ftyp|\x1a\x45\xdf\xa3|.{128}DICM|7z\xbc\xaf|Rar!|PK\x03\x04|\x1f\x8b"
     rb"|\xfd7zXZ|BZh.1AY&SY|II\*\0\x08\0\0\0|MM\0\*\0\0\0\x08",
     re.S,
 )
 """How images, videos and archives begin."""
-START_BYTES = 512
-"""Bytes of a file that tell its format."""
-CACHES = re.compile(r"(^|/)(([^/]*[-_])?(caches?|latents)|cache[-_][^/]*|latent)/.*\.(np[yz]|arrow|pt|bin|pkl)$", re.I | re.S)
-"""What trainers have computed of the files, in the folders in which they keep it."""
-
-
-def inner_ending(name: str) -> str:
-    """The ending of a file, or that before the ending of its compression.
-
-    >>> inner_ending("train.LOG.gz"), inner_ending("a.pdf")
-    ('.log', '.pdf')
-    """
-    stem, ending = os.path.splitext(name.lower())
-    return os.path.splitext(stem)[1] if ending in (".gz", ".bz2", ".xz") else ending
+SIGNATURES = {
+    rb"II[*+]\0|MM\0[*+]": ".svs",
+    rb"\x89HDF": ".h5",
+    rb".{128}DICM": ".dcm",
+    rb".{344}n[+i]1\0": ".nii",
+    rb"MATLAB \d": ".mat",
+}
+"""How a file begins -> the ending of its format. DICOM files often have no ending."""
+BINARY = re.compile(rb"[\0-\x06\x0e-\x1a]|[\x80-\xff][\xf8-\xff]")
+"""Bytes that no text has."""
+NO_DATA = re.compile(
+    rb"\x7fELF|MZ|\xcf\xfa\xed\xfe|\xd0\xcf|\xff\xfe.\0|L\0\0\0\x01\x14|:W&B|PAR1|SQLite|wOF|%PDF|I[xw][A-Z]", re.S
+)
+"""How programs, older office files, texts in UTF-16, shortcuts, logs, tables, fonts, PDFs and indexes of FAISS begin."""
+BOOKKEEPING = (
+    ".index",
+    ".idx",
+    ".meta",
+    ".pb",
+    ".msgpack",
+    ".lock",
+    ".prof",
+    ".wandb",
+    "-wal",
+    "-shm",
+    "-journal",
+    ".ico",
+    ".o",
+)
+"""Endings of binary files that frameworks, databases and compilers keep."""
+FEWEST_BYTES = 28 * 28
+"""A smaller file has no room for one image of MNIST."""
+FEWEST_COLUMNS = 16 * 16
+"""A table with so many columns of numbers may have an image in each row."""
+ROW_OF_NUMBERS = re.compile(rb"^(?:[-+.\deE]+[,;\t ]){%d}" % (FEWEST_COLUMNS - 1), re.M)
+TABLE_BYTES = 2**18
+"""So much of a text table is searched for such a row."""
+TEXT_TABLES = (".csv", ".tsv")
+UNKNOWN_FORMAT = "a file of an unknown format: if it has images, save them with numpy.save"
+FLAT_TABLE = "a table with many numbers in each row: if these are images, save them with numpy.save"
 
 
 def remedy_of(name: str) -> str:
     """What makes a file readable that holds footage by its name; '' for any other file."""
     lower = name.lower()
-    if CACHES.search(lower) or lower.endswith(".weights.h5"):
+    if is_cached(lower) or lower.endswith(("weights.h5", "model.h5")):
         return ""
     if ".tfrecord" in lower.rpartition("/")[2]:  # their names go on with the number of the shard
         return REMEDIES[".tfrecord"]
     return REMEDIES.get(".nii" if lower.endswith(".nii.gz") else lower[lower.rfind(".") :], "")
 
 
+def is_cached(name: str) -> bool:
+    """Whether a relative path is that of tensors in a trainer's cache."""
+    return name.lower().endswith((*TENSORS, ".arrow")) and bool(CACHE_FOLDER.search(name))
+
+
 def why_unread(tree: Tree, path: Path, stems: Container[Path]) -> str:
-    """Why a file that is no image or video by its name may hold some, with what to do; '' for a side file.
+    """Why a file has a format for images or videos that is not read, with what to do; '' for any other file.
 
     Args:
         stems: paths of the images and videos without their endings. A camera's raw file beside its JPEG is a side file.
     """
     name, ending = tree.name(path), path.suffix.lower()
-    if tree.is_member(path) and is_archive(name):
-        return "an archive inside an archive: unpack the outer one"
-    known = inner_ending(name) in KNOWN or name.lower().endswith(CHECKPOINTS) or is_event_file(name)
-    # An archive that is still a file has no member that may hold footage.
-    if (
-        known
-        or is_archive(name)
-        or CACHES.search(name)
-        or (path.with_suffix("") in stems and remedy_of(name).startswith("convert"))
-    ):
+    if is_archive(name):  # one that is still a file has no member that may hold footage
+        return "an archive inside an archive: unpack the outer one" if tree.is_member(path) else ""
+    if inner_ending(name) in KNOWN or is_event_file(name) or is_cached(name):
         return ""
-    if ending in (*ARRAYS, *TENSORS) and is_beside(path, stems):
-        return ""
-    if ending in ARRAYS:
-        return "an array inside an archive: unpack the archive" if tree.is_member(path) else ""
     if remedy := remedy_of(name):
-        return f"a format that is not read: {remedy}"
-    if ending in TENSORS or path.name.startswith("data_batch"):
-        return _why_pickle(path)
-    with suppress_file_faults(OSError, ClipError):
-        if tree.is_member(path) or path.is_file():  # opening a pipe would wait for ever
-            with open_content(tree.content(path, START_BYTES)) as content:
-                start = content.read(START_BYTES)
-            if ending == ".parquet" and start.startswith(POINTER_START):
-                return POINTER
-            if ending == ".parquet" and _holds_bytes(tree, path):
-                if tree.is_member(path):
-                    return "a table inside an archive: unpack the archive"
-                return "a table with bytes of an unknown format: save its images or videos as files"
-            if TORCH_FILE.match(start):
-                return _why_pickle(path)
-            if FOOTAGE.match(start):
-                return "it begins like an image, a video or an archive: correct its ending, or unpack it"
+        return "" if path.with_suffix("") in stems and remedy.startswith("convert") else f"a format that is not read: {remedy}"
+    start = tree.start(path)
+    if name.lower().endswith((*TENSORS, *CHECKPOINTS)):
+        why = POINTER if start.startswith(POINTER_START) else "a pickle or a dump that cannot be read: save it with numpy.save"
+        return why if suggests_images(name) and not namesake_of(path, stems) else ""
+    if ending == ".parquet" and start.startswith(POINTER_START):
+        return POINTER
+    if ending == ".parquet" and any("binary" in kind for kind in _column_types(tree, path).values()):
+        if tree.is_member(path):
+            return "a table inside an archive: unpack the archive"
+        return "a table with bytes of an unknown format: save its images or videos as files"
+    if FOOTAGE.match(start) and not TORCH_FILE.match(start):
+        return _why_by_signature(start) or "it begins like an image, a video or an archive: correct its ending, or unpack it"
     return ""
 
 
-def _why_pickle(path: Path) -> str:
-    return "a pickle or a dump: save its images or videos as files" if OF_PIXELS.search(path.stem) else ""
+def why_unknown(tree: Tree, path: Path, stems: Container[Path]) -> str:
+    """Why a file without a format for images may still have raw pixels; '' if it is known to have none.
+
+    Args:
+        stems: as for why_unread. A file with the name of one of them is its annotation.
+    """
+    name, ending = tree.name(path), inner_ending(path.name)
+    if rules_out_arrays(name) and ending not in TEXT_TABLES:
+        return ""
+    if is_archive(name) or suggests_other_data(name) or namesake_of(path, stems):
+        return ""
+    if ending == ".parquet":
+        return FLAT_TABLE if _has_pixel_columns(_column_types(tree, path)) else ""
+    if ending in TEXT_TABLES:
+        return FLAT_TABLE if _has_rows_of_numbers(tree, path) else ""
+    return _why_binary(name, tree.start(path), tree.size(path))
 
 
-def is_beside(path: Path, stems: Container[Path]) -> bool:
-    """Whether a file belongs to an image or a video: a.npz, a.png.npz and a_0512x0512_sdxl.npz do to a.png."""
-    starts = {path.stem, *(path.stem[: found.start()] for found in re.finditer(r"(?<=.)[._]", path.stem))}
-    return any(path.parent / start in stems for start in starts)
+def _why_by_signature(start: bytes) -> str:
+    endings = (ending for signature, ending in SIGNATURES.items() if re.match(signature, start, re.S))
+    return next((f"a format that is not read: {REMEDIES[ending]}" for ending in endings), "")
+
+
+def _why_binary(name: str, start: bytes, size: int) -> str:
+    if name.lower().endswith(BOOKKEEPING) or suggests_other_data(name):
+        return ""
+    if start.startswith(POINTER_START):
+        return POINTER
+    if size < FEWEST_BYTES or NO_DATA.match(start):
+        return ""
+    if not start:
+        return "it cannot be opened: make it readable"
+    is_text = not BINARY.search(start) and start.decode(errors="replace").count("\ufffd") < len(start) / 8
+    return _why_by_signature(start) or ("" if is_text and not name.lower().endswith(TENSORS) else UNKNOWN_FORMAT)
+
+
+def namesake_of(path: Path, stems: Container[Path]) -> Path | None:
+    """The stem of the image or video that a file belongs to: a.npz, a.png.npz and a_0512x0512_sdxl.npz do to a.png."""
+    starts = [*(path.stem[: found.start()] for found in re.finditer(r"(?<=.)[._]", path.stem)), path.stem]
+    return next((stem for start in reversed(starts) if (stem := path.parent / start) in stems), None)
 
 
 def may_hold_footage(name: str, member: Member) -> bool:
@@ -136,16 +180,35 @@ def may_hold_footage(name: str, member: Member) -> bool:
     ending = Path(name).suffix.lower()
     if ending in (*ARRAYS, ".parquet") or is_archive(name) or remedy_of(name):
         return True
-    if ending in TENSORS or "data_batch" in name:
-        return bool(OF_PIXELS.search(Path(name).stem))
     with suppress(ClipError):
-        return ending not in KNOWN and bool(FOOTAGE.match(bytes_of(member, START_BYTES)))
+        if ending in KNOWN:
+            return ending in TEXT_TABLES and bool(ROW_OF_NUMBERS.search(bytes_of(member, TABLE_BYTES)))
+        start = bytes_of(member, START_BYTES)
+        is_unknown = not is_event_file(name) and _why_binary(name, start, member.size)
+        return bool(FOOTAGE.match(start) or may_be_container(name.rpartition("/")[2], start) or is_unknown)
+    return ending not in KNOWN and member.size >= FEWEST_BYTES and not suggests_other_data(name)
+
+
+def _has_rows_of_numbers(tree: Tree, path: Path) -> bool:
+    if tree.size(path) < FEWEST_BYTES:
+        return False
+    with suppress_file_faults(OSError, ClipError), open_content(tree.content(path, TABLE_BYTES)) as content:
+        return bool(ROW_OF_NUMBERS.search(content.read(TABLE_BYTES)))
     return False
 
 
-def _holds_bytes(tree: Tree, path: Path) -> bool:
+def _has_pixel_columns(types: Mapping[str, str]) -> bool:
+    """Whether a table has a column for each pixel, or one with lists of numbers that may be images."""
+    lists = {name: kind for name, kind in types.items() if "list<" in kind and not words_of(name) & OTHER_DATA}
+    lists = {name: kind for name, kind in lists.items() if "string" not in kind and not name.startswith("stats/")}
+    has_lists = any("uint8" in kind or kind.count("list<") > 2 or suggests_images(name) for name, kind in lists.items())
+    return has_lists or sum(kind in ("uint8", "int64", "float", "double") for kind in types.values()) >= FEWEST_COLUMNS
+
+
+def _column_types(tree: Tree, path: Path) -> dict[str, str]:
     import pyarrow.parquet
 
-    with suppress_file_faults(pyarrow.ArrowException), open_content(tree.content(path)) as content:
-        return any("binary" in str(kind) for kind in pyarrow.parquet.read_schema(content).types)
-    return False
+    if tree.start(path):
+        with suppress_file_faults(pyarrow.ArrowException, OSError, ClipError), open_content(tree.content(path)) as content:
+            return {column.name: str(column.type) for column in pyarrow.parquet.read_schema(content)}
+    return {}

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from functools import lru_cache
 from pathlib import Path
+from typing import Any
 
 import numpy as np
 
 from ..._base.machine.faults import raise_if_machine_fault
 from ..._video.decode import Painter, is_picture, read_image
 from ..._video.files import File, check_file, open_content, state_of
-from ..._video.images import USUAL, Look, on_background, scaled
+from ..._video.images import USUAL, Look
 from ..._video.reels import Reel, digest_of, open_footage
 from ...errors import ClipError
 from ..items.guesses import spread
@@ -93,24 +94,27 @@ def _of_cells(path: Path, look: Look, rate: float, column: str, first: int, coun
     return Reel([1 / rate] * count, frame, mark)
 
 
-def _of_array(path: Path, look: Look, rate: float, key: str, item: int, low: int, high: int) -> np.ndarray | Reel:
-    from .arrays import as_bytes, open_array
+def _of_array(
+    path: Path, look: Look, rate: float, key: str, item: int, black: Any, white: Any, where: dict[str, Any] | None = None
+) -> np.ndarray | Reel:
+    from ..arrays.batches import open_batch
+    from ..arrays.value_range import to_rgb
 
-    array = open_array(path, key)
-    if item >= len(array):
+    array, layout = open_batch(str(path), key, where or {})
+    if item >= layout.size("N"):
         raise ClipError("missing", "no such item of its array")
-    frames = array[:, 0] if item < 0 else array[item]
+    count = layout.size("N" if item < 0 else "T")
+
+    def stored(number: int) -> np.ndarray:
+        return layout.frame(array, number) if item < 0 else layout.frame(array, item, number)
 
     def frame(number: int) -> tuple[np.ndarray, list[str]]:
-        if low == high:
-            return scaled(np.asarray(frames[number]), look.levels)
-        pixels = as_bytes(frames[number], low, high)
-        return (pixels, []) if pixels.shape[2] == 3 else on_background(pixels[..., :3], pixels[..., 3], look)
+        return to_rgb(stored(number), black, white, look)
 
     def mark() -> bytes:
-        return digest_of(frames[number].tobytes() for number in spread(range(len(frames)), MARKED))
+        return digest_of(stored(number).tobytes() for number in spread(range(count), MARKED))
 
-    return Reel([1 / rate] * len(frames), frame, mark) if rate else frame(0)[0][None]
+    return Reel([1 / rate] * count, frame, mark) if rate else frame(0)[0][None]
 
 
 def glimpses(place: Place, times: tuple[float, ...] = (0.0,), look: Look = USUAL) -> list[np.ndarray]:

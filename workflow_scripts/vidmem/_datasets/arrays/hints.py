@@ -1,0 +1,59 @@
+"""What the name of a file or of an array suggests that it holds. Standard library only.
+
+A name is only a hint: `features` has the images of some data sets. other_data.py weighs it against the values.
+"""
+
+from __future__ import annotations
+
+import posixpath
+import re
+
+PARAMETER = re.compile(
+    r"(weight|bias|kernel|running_(mean|var))$|(^|/)(\w*state_dict|optimizer\w*|shadow_params|state/\d+)/|\.weight[./_]"
+)
+"""Keys of a network's weights and of an optimizer's state."""
+LATENTS = frozenset("latent z moment posterior feature feat cache cached precomputed".split())
+MASKS = frozenset("mask label seg segmentation annotation".split())
+OTHER_DATA = (LATENTS | MASKS).union(
+    "embed embedding emb hidden pooled token id logit activation act pool attention attn noise eps".split(),
+    "mu sigma cov mean std stat statistic loss losse score distance index indice timestep".split(),
+    "flow depth pose keypoint action audio mel".split(),
+)
+"""Words, without a final s, for what trainers and evaluation scripts store beside images."""
+WEIGHTS = frozenset(
+    "model weight checkpoint ckpt snapshot network net unet vae transformer encoder lora adapter ema best last latest final "
+    "optimizer optim opt scheduler scaler sampler state rng arg tokenizer param variable step epoch".split()
+)
+WEIGHT_ENDINGS = (".ckpt", ".safetensors", ".pth", ".pth.tar", ".pt.tar", ".keras", ".onnx", ".onnx_data", ".gguf", ".distcp")
+IMAGES = frozenset("image img video frame sample pixel generated generation gen fake batch".split())
+CACHE_FOLDER = re.compile(r"(^|/)(([^/]*[-_])?(caches?|latents)|cache[-_][^/]*|latent)/", re.I)
+"""Folders in which trainers keep what they have computed of the training data."""
+
+
+def words_of(name: str) -> set[str]:
+    """The words of a path or a key, in small letters and without a final s.
+
+    >>> sorted(words_of("run1/textEmbeds_denoised"))
+    ['denoised', 'embed', 'run', 'text']
+    """
+    return {word.lower().removesuffix("s") for word in re.findall(r"[A-Z]?[a-z]+|[A-Z]+", name)}
+
+
+def suggests_images(name: str) -> bool:
+    """Whether the name of a file, without its folders, speaks of images and of no other data."""
+    words = words_of(posixpath.basename(name))
+    return bool(words & IMAGES) and not words & OTHER_DATA
+
+
+def suggests_other_data(name: str) -> bool:
+    """Whether a file whose content is not known holds weights, latents or the like by its relative path.
+
+    >>> [suggests_other_data(name) for name in ("optimizer.bin", "cat.safetensors", "samples_ema.pth", "out.pt")]
+    [True, True, False, False]
+    """
+    if CACHE_FOLDER.search(name):
+        return True
+    words = words_of(posixpath.basename(name))
+    if name.lower().endswith((".npy", ".npz")):  # hardly anybody saves weights so, and samples are named after their model
+        return not words & IMAGES and bool(words & OTHER_DATA)
+    return not suggests_images(name) and (name.lower().endswith(WEIGHT_ENDINGS) or bool(words & (WEIGHTS | OTHER_DATA)))

@@ -1,0 +1,140 @@
+"""Which axes of an array are its items, frames, rows, columns and channels."""
+
+from __future__ import annotations
+
+import math
+from typing import NamedTuple
+
+import numpy as np
+
+from .containers.stored import StoredArray, copied
+from .neighbours import SMOOTH, any_difference, difference, is_smooth, lines_along, numbers, share_edges
+
+SIDE = 16
+"""Fewest pixels of the side of a frame."""
+ORDERS = ("HWC", "CHW", "NHWC", "NCHW", "CTHW", "NTHWC", "NTCHW", "NCTHW", "HWCN")
+"""Orders of axes with channels, the more usual ones first. N counts items, and T their frames."""
+USUAL_ROWS = {784: (1, 28, 28), 3072: (3, 32, 32), 12288: (3, 64, 64)}
+"""Length of a flat row -> channels, height and width, as MNIST, CIFAR and downsampled ImageNet have them."""
+FEWEST_GREY_FRAMES = 5
+"""A shorter second axis of [N, T, H, W] more likely has channels."""
+UNRELATED = 0.4
+"""Unrelated images differ by more than this share of what any two of their pixels do."""
+
+
+class Layout(NamedTuple):
+    """How an array holds images or videos.
+
+    Attributes:
+        axes: a letter of ORDERS for each axis. N stands twice in a stack of batches.
+        shape: that of the array, with flat rows unfolded.
+    """
+
+    axes: str
+    shape: tuple[int, ...]
+
+    def size(self, letter: str) -> int:
+        """The length of an axis; 1 if there is none."""
+        return math.prod(size for axis, size in zip(self.axes, self.shape) if axis == letter)
+
+    def frame(self, array: np.ndarray, item: int, number: int = 0) -> np.ndarray:
+        """One frame of an item of a stored array, as [H, W, C] in memory."""
+        order = sorted(range(len(self.axes)), key=lambda place: "NTHWC".index(self.axes[place]))
+        ordered = array.reshape(self.shape).transpose(order)
+        leading = ordered.shape[: self.axes.count("N") + self.axes.count("T")]
+        frame = copied(ordered[np.unravel_index(item * self.size("T") + number, leading)])
+        return frame if "C" in self.axes else frame[..., None]
+
+
+def axes_of(shape: tuple[int, ...], dtype: np.dtype) -> str:
+    """The axes of an array whose shape shows channels, or of a batch of grey images; '' for any other array.
+
+    Only bytes may have four channels: floating-point numbers with four are mostly the latents of Stable Diffusion.
+
+    >>> axes_of((8, 3, 16, 64, 64), np.dtype("float16")), axes_of((8, 4, 64, 64), np.dtype("float16"))
+    ('NCTHW', '')
+    """
+    if dtype.kind not in "buif" or not all(shape):
+        return ""
+    fitting = [Layout(axes, shape) for axes in (*ORDERS, "NHW") if len(axes) == len(shape)]
+    fitting = [one for one in fitting if min(one.size("H"), one.size("W")) >= SIDE]
+    fitting = [one for one in fitting if one.axes != "CTHW" or one.size("T") > 1]  # [3, 1, H, W] has three grey images
+    for channels in (3, 1, 4) if dtype == np.uint8 else (3, 1):
+        for one in fitting:
+            if "C" in one.axes and one.size("C") == channels:
+                return one.axes
+    return "NHW" if Layout("NHW", shape) in fitting else ""
+
+
+def layout_of(shape: tuple[int, ...], dtype: np.dtype) -> Layout | None:
+    """The layout that a shape suggests, flat rows of USUAL_ROWS included; None if it suggests none."""
+    if len(shape) in (1, 2) and shape[-1] in USUAL_ROWS and all(shape) and dtype.kind in "buif":
+        return Layout("N" * (len(shape) - 1) + "CHW", (*shape[:-1], *USUAL_ROWS[shape[-1]]))
+    return Layout(axes, shape) if (axes := axes_of(shape, dtype)) else None
+
+
+def find_layout(stored: StoredArray, sequences: str) -> Layout | None:
+    """The layout of an array, by its values where its shape allows several; None if it has none that is read.
+
+    Args:
+        sequences: the key of the source. With 'always', unrelated frames stay a video.
+    """
+    shape = stored.shape
+    layout = layout_of(shape, stored.dtype)
+    if stored.dtype.kind not in "buif":
+        return None
+    if len(shape) <= 2:
+        return _unfolded(stored.read()) or _grey_image(stored.read()) or layout
+    if layout is None and len(shape) == 4 and shape[1] >= FEWEST_GREY_FRAMES and min(shape[2:]) >= SIDE:
+        layout = Layout("NTHW", shape) if is_smooth(stored.read(), 2, 3) else None
+    if layout is None or (len(shape) == 3 and shape[2] in USUAL_ROWS):
+        return _unfolded(stored.read()) or layout
+    if layout.axes == "NHW" and _has_items_last(stored.read()):
+        return Layout("HWN", shape)
+    if layout.axes == "CHW" and shape[0] == 4 and not share_edges(stored.read()):
+        return Layout("NHW", shape)
+    # The Python calls store a video as a batch of one, and forbid guesses.
+    is_stated = sequences == "always" or (sequences == "never" and layout.size("N") == 1)
+    if layout.size("T") > 1 and not is_stated and _has_unrelated_frames(stored.read(), layout):
+        return Layout(layout.axes.replace("T", "N"), shape)
+    return layout
+
+
+def shows_pictures(array: np.ndarray, layout: Layout) -> bool:
+    """Whether the frames of a stored array are smooth along their rows and columns."""
+    return is_smooth(array.reshape(layout.shape), layout.axes.index("W"), layout.axes.index("H"))
+
+
+def _unfolded(array: np.ndarray) -> Layout | None:
+    """The layout of square images in flat rows. A pixel resembles the one below it more than the one half a line away."""
+    *leading, length = array.shape
+    channels = 1 if math.isqrt(length) ** 2 == length else 3
+    side = math.isqrt(length // channels)
+    if side < SIDE or channels * side**2 != length:
+        return None
+    lines = lines_along(array, -1)
+    if lines.shape[1] <= channels * side:
+        return None
+    planar = Layout("N" * len(leading) + "CHW", (*leading, channels, side, side))
+    interleaved = Layout("N" * len(leading) + "HWC", (*leading, side, side, channels))
+    layout, step = min((planar, 1), (interleaved, channels), key=lambda pair: difference(lines, pair[1] * side))
+    return layout if difference(lines, step * side) < SMOOTH * difference(lines, step * (side // 2)) else None
+
+
+def _grey_image(array: np.ndarray) -> Layout | None:
+    return Layout("HW", array.shape) if array.ndim == 2 and min(array.shape) >= SIDE and is_smooth(array, 1, 0) else None
+
+
+def _has_items_last(array: np.ndarray) -> bool:
+    """Whether an array is [H, W, N], as MATLAB and medical volumes have it, and not [N, H, W]."""
+    first, second, last = array.shape
+    return first >= SIDE and (first == second != last or not is_smooth(array, 2)) and is_smooth(array, 1, 0)
+
+
+def _has_unrelated_frames(array: np.ndarray, layout: Layout) -> bool:
+    """Whether what seems to be a batch of videos is a stack of batches of images."""
+    step = -(-max(layout.size("H"), layout.size("W")) // 32)
+    index = tuple(slice(None, None, step) if axis in "HW" else slice(8) for axis in layout.axes)
+    lines = np.moveaxis(numbers(array[index]), layout.axes.index("T"), -1)
+    least = max(0.9 * any_difference(lines), UNRELATED * any_difference(lines.ravel()))
+    return difference(lines) > least and shows_pictures(array, layout)

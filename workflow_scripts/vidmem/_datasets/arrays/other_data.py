@@ -1,0 +1,154 @@
+"""Which arrays are known to hold no images. Every other array is read, or named as not read."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable
+from itertools import pairwise
+from typing import NamedTuple
+
+import numpy as np
+
+from ..formats.embedded import shows_images
+from .containers.stored import StoredArray, copied
+from .hints import LATENTS, MASKS, OTHER_DATA, PARAMETER, suggests_images, words_of
+from .layout import SIDE, USUAL_ROWS, Layout, shows_pictures
+from .neighbours import correlation, is_smooth, lines_along, numbers
+
+SMALLEST_SIDE = 8
+"""An array with sides of so many values may hold images, although those below SIDE are not read."""
+LATENT_CHANNELS = frozenset({4, 8, 12, 16, 32, 48, 128})
+"""Numbers of channels that the autoencoders of diffusion models have."""
+LATENT_SCALE = 7
+"""An image is more than so many times as wide as its latents."""
+MOST_CLASSES = 32
+"""A mask or a table of labels has at most so many distinct values where it is looked at."""
+
+
+class Setting(NamedTuple):
+    """What is known of an array beside its content.
+
+    Attributes:
+        file: relative path of its file.
+        has_weights: whether that file has the weights of a network.
+        namesake: gives uint8 [H, W, 3] of the image or video whose name the file has; None without such a file.
+        of_samples: whether the file lies among samples, and not among real data.
+    """
+
+    file: str
+    has_weights: bool
+    namesake: Callable[[], np.ndarray | None] | None
+    of_samples: bool
+
+
+def is_weight(key: str, stored: StoredArray) -> bool:
+    """Whether an array belongs to a network or an optimizer. The filters of a patch embedding would pass for images."""
+    return stored.is_parameter or bool(PARAMETER.search(key))
+
+
+def has_plausible_size(stored: StoredArray) -> bool:
+    """Whether an array has room for an image: in two neighbouring axes, in a flat row, or in a run of bytes."""
+    shape = [size for size in stored.shape if size != 1]
+    if math.prod(shape) < SIDE**2:
+        return False
+    if len(shape) == 1:
+        return stored.dtype == np.uint8 or shape[0] in USUAL_ROWS
+    side = SIDE if len(shape) == 2 else SMALLEST_SIDE
+    has_flat_rows = shape[-1] >= SIDE**2 or (len(shape) == 3 and shape[1] >= SIDE**2 and shape[2] == 3)
+    return has_flat_rows or any(min(pair) >= side for pair in pairwise(shape))
+
+
+def is_other_data(key: str, stored: StoredArray, layout: Layout | None, setting: Setting) -> bool:
+    """Whether an array of a plausible size has labels, masks, embeddings, statistics, noise or latents.
+
+    A name or a place that suggests so counts only if the values do not show images.
+    """
+    words = words_of(key)
+    if not suggests_images(key) and not suggests_images(setting.file):
+        words |= words_of(setting.file)
+    is_sidecar = setting.namesake is not None and not setting.of_samples
+    is_suggested = bool(words & OTHER_DATA) or (setting.has_weights and not suggests_images(key))
+    if stored.dtype.kind not in "buif":
+        return is_suggested
+    if _is_latent(stored, layout, bool(words & LATENTS) or is_sidecar, setting):
+        return True
+    if layout is None or layout.axes == "HW":
+        return is_suggested or is_sidecar or _is_noise(stored, layout) or _repeats_namesake(stored, layout, setting)
+    if words & MASKS and _has_classes(stored):
+        return True
+    if is_suggested and layout.size("C") == 1 and _is_map(words, layout):
+        return True
+    if is_suggested or (setting.namesake is not None and layout.size("N") * layout.size("T") == 1):
+        return not shows_pictures(stored.read(), layout) or _repeats_namesake(stored, layout, setting)
+    return _is_noise(stored, layout)
+
+
+def _has_classes(stored: StoredArray) -> bool:
+    return len(np.unique(lines_along(stored.read(), -1))) <= MOST_CLASSES
+
+
+def _is_map(words: set[str], layout: Layout) -> bool:
+    """Whether one smooth channel under a name of other data is a soft mask, a depth map or a table of positions."""
+    is_oblong = max(layout.size("H"), layout.size("W")) > 2 * min(layout.size("H"), layout.size("W"))
+    return bool(words & {"mask", "depth", "attention", "attn"}) or layout.size("N") * layout.size("T") == 1 or is_oblong
+
+
+def _has_latent_channels(stored: StoredArray) -> bool:
+    return stored.dtype.kind == "f" and not LATENT_CHANNELS.isdisjoint(stored.shape[-4:-2])
+
+
+def _is_latent(stored: StoredArray, layout: Layout | None, is_suggested: bool, setting: Setting) -> bool:
+    """Latents are smooth, too, so a name or a much larger image must speak for them."""
+    if not _has_latent_channels(stored):
+        return False
+    may_fill_sheet = math.prod(stored.shape[:-2]) >= LATENT_SCALE**2
+    if not is_suggested and not may_fill_sheet and setting.namesake and (image := setting.namesake()) is not None:
+        is_suggested = min(image.shape[:2]) > LATENT_SCALE * min(stored.shape[-2:])
+    if not is_suggested or layout is None or "C" not in layout.axes:
+        return is_suggested
+    # The latents of a video with one or three frames have the shape of a batch of images, but not its values.
+    return bool(np.quantile(lines_along(stored.read(), -1), 0.01) < -1.25)
+
+
+def _is_noise(stored: StoredArray, layout: Layout | None) -> bool:
+    """Whether unrelated neighbours show labels, embeddings or random latents. The usual shapes of images outweigh them."""
+    shape = stored.shape
+    is_table = sum(size > 1 for size in shape) <= 2 and (layout is None or layout.shape != shape)
+    if layout and layout.shape == shape and (len(shape) > 3 or layout.size("C") > 1) and "C" in layout.axes:
+        return False
+    array = stored.read()
+    if stored.dtype == np.uint8 and max(shape) == math.prod(shape):
+        values = lines_along(array.reshape(-1), 0)
+        is_sorted = bool((np.diff(values) >= 0).all())
+        is_encoded = shows_images(copied(array.reshape(-1)[:64]).tobytes())
+        return not is_encoded and (is_sorted or _has_classes(stored) or not is_smooth(array.reshape(-1), 0))
+    if layout and shows_pictures(array, layout):
+        return False
+    if layout is None and any(is_smooth(array, axis) for axis in _possible_rows(shape)):
+        return False
+    if is_table:
+        return stored.dtype != np.uint8 or (layout is None and _has_classes(stored))
+    is_tokens = len(shape) == 3 and shape[1] != shape[2]
+    is_signed = stored.dtype.kind == "f" and lines_along(array, -1).min() < 0
+    return bool(is_tokens and is_signed) or _has_latent_channels(stored)
+
+
+def _possible_rows(shape: tuple[int, ...]) -> list[int]:
+    """The axes along which pixels may lie side by side. Others may be smooth in embeddings, too, as time is."""
+    long = [axis for axis, size in enumerate(shape) if size >= SMALLEST_SIDE]
+    return [axis for axis in long if axis == long[-1] or shape[axis] in USUAL_ROWS or shape.count(shape[axis]) > 1]
+
+
+def _repeats_namesake(stored: StoredArray, layout: Layout | None, setting: Setting) -> bool:
+    """Whether an array is one image that belongs to the file of its name: its pixels, or among real data a map of it."""
+    if setting.namesake is None or layout is None or layout.size("N") * layout.size("T") > 1:
+        return False
+    if not setting.of_samples:
+        return True
+    if (namesake := setting.namesake()) is None:
+        return False
+    import cv2
+
+    images = (numbers(layout.frame(stored.read(), 0)), namesake)
+    small = [cv2.resize(image[..., :3].mean(axis=2), (SIDE, SIDE), interpolation=cv2.INTER_AREA) for image in images]
+    return bool(small[1].std()) and correlation(*small) > 0.95
