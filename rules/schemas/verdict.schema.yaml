@@ -368,6 +368,7 @@ $defs:
       n_without_motion: {type: integer, description: Videos whose file was gone or changed when their flow was due.}
       n_unread: {type: integer, description: Unread files that may hold images or videos. They prevent the answer no evidence.}
       n_unread_containers: {type: integer, description: "Those that are event files, documents or databases."}
+      n_unread_arrays: {type: integer, description: "Those that are arrays, further pages, or files of an unknown format."}
       unsplit_sheets:
         description: Samples that seem to be sheets of several samples and were compared as one, and the first of them.
         type: object

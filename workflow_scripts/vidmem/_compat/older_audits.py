@@ -33,9 +33,10 @@ UNKNOWN_UNTIL = dict.fromkeys(AFTER_0_2, (0, 2, 0)) | {"few_numbered_images": (0
 UNKNOWN_UNTIL |= dict.fromkeys(("episodes", "segments", "tables"), (0, 3, 0))
 UNKNOWN_UNTIL |= dict.fromkeys(("embedded_images", "event_files", "named_inputs", "sheets", "unsplit_sheets"), (0, 4, 0))
 UNKNOWN_UNTIL["value_range"] = (0, 5, 0)
+UNKNOWN_UNTIL |= dict.fromkeys(("array_formats", "unread_arrays"), (0, 5, 0))
 """Convention -> the last version that did not know it."""
-UNREAD_TABLE = "a table with files in it"
-"""Part of the reason that releases gave a Parquet file with images in a folder."""
+NOW_READ = re.compile("a table with files in it|a pickle or a dump|an array (of|inside)")
+"""Parts of the reasons that releases gave the Parquet files and arrays of a folder which they could not read."""
 PAPER: dict[str, dict[str, tuple[Any, Any]]] = {
     "content": {"threshold": (0.5, 0.4)},
     "motion": {
@@ -119,7 +120,7 @@ def with_other_reading(now: Mapping[str, Any], before: Mapping[str, Any]) -> tup
         kinds |= {"motion": {**kinds["motion"], "share": None}} if still and "motion" in kinds else {}
         unpaired = {} if model["prompts"] in known else {"prompts": None, "replayed": None}
         models[name] = model | kinds | unpaired | {"read_otherwise": True, "parts": parts}
-        if "tables" in marks["training"]:
+        if {"tables", "array_formats"} & {*marks["training"]}:
             models[name] |= _without_unread_tables(model)
         if is_cut and (verified := model["content"].get("verified")):
             kinds["content"]["verified"] = verified | {"training": [_with_parts(one, parts) for one in verified["training"]]}
@@ -134,15 +135,20 @@ def with_other_reading(now: Mapping[str, Any], before: Mapping[str, Any]) -> tup
 
 
 def without_new_doubts(model: Mapping[str, Any], before: Mapping[str, Any]) -> Mapping[str, Any]:
-    """A model of the new verdict without what an older audit ignored: noise in few samples, containers and unsplit sheets."""
+    """A model of the new verdict without what an older audit ignored: noise in few samples, unread files and sheets."""
     if model.get("doubt", "").startswith(NOISE_OF_FEW) and not any(map(_knows_versions, before["models"].values())):
         model = {**model, "doubt": ""}  # both came after 0.5.0
-    if "coverage" not in model or any(map(_knows_margins, before["models"].values())):  # both came after 0.4.0
+    if "coverage" not in model or not model["training"]:
         return model
+    knew_containers = any(map(_knows_margins, before["models"].values()))  # they and sheets came after 0.4.0
     sides = {side: dict(model["coverage"][side]) for side in ("training", "generated")}
-    ignored = {side: own.get("n_unread_containers", 0) for side, own in sides.items()}
+    ignored = dict.fromkeys(sides, 0)
     for side, own in sides.items():
-        own.pop("unsplit_sheets", None)
+        if _was_unknown("unread_arrays", side, before):
+            ignored[side] += own.get("n_unread_arrays", 0)
+        if not knew_containers:
+            ignored[side] += own.get("n_unread_containers", 0)
+            own.pop("unsplit_sheets", None)
         if ignored[side] == own.get("n_unread"):
             del own["unread"]
     return {
@@ -157,7 +163,7 @@ def without_new_doubts(model: Mapping[str, Any], before: Mapping[str, Any]) -> M
 def with_excluded_side_files(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Mapping[str, Any], str]:
     """The older of two verdicts as the gate compares it, and a note on the difference; '' if there is none.
 
-    Releases ignored a document with images, which must now be excluded. Its row was a part of the hash of their corpus.
+    Releases ignored some documents and arrays, which must now be excluded. Their row was a part of the hash of their corpus.
     """
 
     def excluded(verdict: Mapping[str, Any]) -> set[str]:
@@ -169,7 +175,7 @@ def with_excluded_side_files(now: Mapping[str, Any], before: Mapping[str, Any]) 
 
     if before["provenance"]["corpus_sha256"] in (None, now["provenance"]["corpus_sha256"]):
         return before, ""
-    if excluded(now) <= excluded(before) or not _was_unknown("embedded_images", "training", before):
+    if excluded(now) <= excluded(before) or not _was_unknown("unread_arrays", "training", before):
         return before, ""
     hashes = [_whole_hashes(verdict) - {None} for verdict in (now, before)]
     if compared(now) != compared(before) or (all(hashes) and hashes[0] != hashes[1]):
@@ -179,10 +185,10 @@ def with_excluded_side_files(now: Mapping[str, Any], before: Mapping[str, Any]) 
 
 
 def _without_unread_tables(model: Mapping[str, Any]) -> dict[str, Any]:
-    """The keys of an older model that change if the Parquet files which it could not read are not held against it."""
+    """The keys of an older model that change if the tables and arrays which it could not read are not held against it."""
     covered = dict(model.get("coverage", {}).get("training") or {})
     unread = covered.pop("unread", [])
-    if not unread or not all(UNREAD_TABLE in file["reason"] for file in unread):
+    if not unread or not all(NOW_READ.search(file["reason"]) for file in unread):
         return {}
     training = model["training"] | {"n_clips": model["training"]["n_clips"] - covered.pop("n_unread")}
     return {"training": training, "coverage": model["coverage"] | {"training": covered}}

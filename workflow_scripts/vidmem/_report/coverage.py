@@ -20,7 +20,7 @@ from .._config.coverage import is_whole, why_not_whole
 from .._config.first_pass import has_first_pass, stored_estimator, stored_preset
 from .._datasets.folders.embedding_files import EMBEDDED_IMAGES
 from .._datasets.folders.logged_samples import EVENT_FILES
-from .._datasets.items.item import UNREAD, Item
+from .._datasets.items.item import UNREAD, UNREAD_ARRAYS, Item
 from .._datasets.listing import find_items
 from .._datasets.reading import Wanted
 from .._datasets.recording import SLACK_S, Recording
@@ -224,12 +224,15 @@ def _unread(parts: Iterable[pd.DataFrame]) -> dict[str, Any]:
     files: list[tuple[str, str]] = []
     n_unread = 0
     n_containers = 0
+    n_arrays = 0
     for clips in parts:
         rows = clips[clips["reason"].str.startswith(UNREAD)]
         n_unread += len(rows)
         for about, why in zip(map(json.loads, rows["provenance"]), rows["reason"]):
             files.append((about.get("file", ""), why))
             n_containers += not {EMBEDDED_IMAGES, EVENT_FILES}.isdisjoint(about.get("read_as", ()))
+            n_arrays += UNREAD_ARRAYS in about.get("read_as", ())
         files = sorted(files)[:NAMED]
     named = [{"file": file, "reason": why.removeprefix(f"{UNREAD}: ")} for file, why in files]
-    return {"n_unread": n_unread, "n_unread_containers": n_containers, "unread": named} if files else {}
+    counts = {"n_unread": n_unread, "n_unread_containers": n_containers, "n_unread_arrays": n_arrays}
+    return counts | {"unread": named} if files else {}

@@ -85,7 +85,7 @@ UNREADABLE = {
     "unnamed.zip": (lambda: zipped({"0001": encoded(view(0))}), "correct its ending"),
     "videos.pt": (lambda: b"x", "a pickle"),
     "lost.parquet": (lambda: POINTER, "git lfs pull"),
-    "flat.npy": (lambda: saved(np.ones((9, 3072), np.uint8)), "shape (9, 3072)"),
+    "flat.npy": (lambda: saved(np.stack([view(0)[:40].ravel()] * 9)), "shape (9, 7680)"),
     "header.npy": (lambda: saved(view(0)).replace(b"}", b"("), "a damaged array"),
     "download": (lambda: encoded(view(0)), "correct its ending"),
     "table.parquet": (lambda: pd.DataFrame({"pixels": [b"x"]}).to_parquet(), "unknown format"),
