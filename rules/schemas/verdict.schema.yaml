@@ -384,6 +384,8 @@ $defs:
           required: [file, reason]
           properties: {file: {type: string}, reason: {type: string}}
       excluded: {type: array, items: {type: string}, description: The first twenty patterns of the key exclude.}
+      held_out_arrays: {type: array, items: {type: string}, description: The first twenty arrays whose names say test data.}
+      left_out_arrays: {type: array, items: {type: string}, description: The first twenty whose names say another side.}
       n_partial: {type: integer, description: "Videos that break off, are damaged, or are longer than longest_video_s."}
       partial:
         description: The twenty with the most seconds missing. Files are untrusted.

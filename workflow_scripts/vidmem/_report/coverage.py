@@ -20,6 +20,7 @@ from .._config.coverage import is_whole, why_not_whole
 from .._config.first_pass import has_first_pass, stored_estimator, stored_preset
 from .._datasets.folders.embedding_files import EMBEDDED_IMAGES
 from .._datasets.folders.logged_samples import EVENT_FILES
+from .._datasets.folders.set_files import has_own_files
 from .._datasets.items.item import UNREAD, UNREAD_ARRAYS, Item
 from .._datasets.listing import find_items
 from .._datasets.reading import Wanted
@@ -34,6 +35,7 @@ from .._video.reels import ANIMATION
 from .._video.size_limits import TOO_LARGE
 from ..errors import VidmemError
 from .covered_videos import NAMED, CoveredVideos, partial_keys
+from .named_arrays import named_sample_arrays, named_training_arrays
 from .searched_part import part_key
 
 ASKED = 1000
@@ -56,6 +58,7 @@ def coverage_of(run: Results, name: str) -> dict[str, Any]:
             ClipShards.of(samples), lambda ids: (one.item for one in list_made(name, model) if one.item.clip_id in ids)
         )
     generated |= _unread([samples]) | _excluded([model]) | unsplit_sheets(samples)
+    generated |= named_sample_arrays(name, model, samples)
     return real | {"generated": generated} | _how_compared(run, corpus) | part_key(run, corpus)
 
 
@@ -70,6 +73,8 @@ def _of_corpus(run: Results, corpus: str) -> dict[str, Any]:
     sources = run.settings["corpora"][corpus]["sources"]
     training = (clips[clips["split"].isin(REFERENCE_SPLITS)] for clips in shards.each("split", "reason", "provenance"))
     absent = _unread(training) | _excluded(source for source in sources if source["split"] != "heldout")
+    if any(map(has_own_files, sources)):
+        absent |= named_training_arrays(shards.each("split", "reason", "provenance"))
     if is_whole(run.settings):
         videos = _of_videos(run, f"corpus-{corpus}", corpus, REFERENCE_SPLITS)
         return {"training": videos.coverage() | absent, "sha256": videos.sha256()}

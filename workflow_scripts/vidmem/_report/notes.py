@@ -131,6 +131,7 @@ def _coverage(model: Model) -> Iterator[Note]:
         yield Note("unsplit_sheets", NOT_COMPARED, {"n": count}, f"{sentence(sheets)} {GRID_REMEDY}")
     for side in SIDES:
         yield from _left_out(coverage[side], side)
+        yield from _named_arrays(coverage[side], side)
     if (recall := coverage.get("recall")) and recall["n"]:
         text = f"Self-test: {recall['found']} of {recall['n']} edited excerpts are found"
         if recall["mean_loss"] is not None:
@@ -173,6 +174,19 @@ def _left_out(covered: Mapping[str, Any], side: str) -> Iterator[Note]:
     if lost := covered.get("n_without_motion"):
         text = f"{lost} {SIDES[side]} were missing or changed when optical flow was computed; add --forcerun flow_videos."
         yield Note("without_flow", NOT_COMPARED, {"n": lost}, text)
+
+
+def _named_arrays(covered: Mapping[str, Any], side: str) -> Iterator[Note]:
+    what = "samples" if side == "training" else "real images"
+    texts = {
+        "held_out_arrays": "Held out for the baseline, because the name says test or validation data",
+        "left_out_arrays": f"Left out of the {HELD[side]}, because the name says {what}",
+    }
+    for key in (key for key in texts if key in covered):
+        names = [short_name(name, 60) for name in covered[key]]
+        listed = ", ".join(names[:NAMED]) + " and more" * (len(names) > NAMED) or "some arrays"
+        text = f"{texts[key]}: {listed}. If that is wrong, name the array with --include, or with include= in Python."
+        yield Note(key, NOT_COMPARED, {"n": len(names)}, text)
 
 
 def review_notes(model: Model) -> Iterator[Note]:

@@ -28,7 +28,7 @@ class Says(Flag):
 WORDS = {
     Says.TRAINING: f"{side_words.TRAINING}|trainval|trn",
     Says.TEST: f"{side_words.TEST}|tst",
-    Says.REAL: f"{side_words.REAL}|true|truth",
+    Says.REAL: f"{side_words.REAL}|truth",
     Says.NEIGHBOUR: "nearest|closest|neighbou?r|k?nn",
     Says.RECONSTRUCTION: f"{side_words.RECONSTRUCTION}|reconstructed|rec",
     Says.CONDITION: side_words.CONDITION,
@@ -42,7 +42,8 @@ DATA = "x|y|data|dataset|set|split|batch|image|img|video|frame|arr|array|tensor"
 OTHER_SPELLINGS = {
     r"^data_batch_(?=\d)": "train_batch_",  # CIFAR-10
     r"^t10k": "test",  # MNIST
-    r"^VIRTUAL_": "reference_",  # the reference batches of OpenAI's guided-diffusion
+    r"^VIRTUAL_.*": "reference",  # the reference batches of OpenAI's guided-diffusion
+    r"(?i)^([xy]_)?true(?![a-z])": "real",  # elsewhere it is the value of a setting
     r"(?i)ground[-_ ]?truth": "_gt",
     r"(?i)h[eo]ld[-_ ]?out": "_test",
     r"(\.(?i:np[yz]|pth?|pkl|pickle|p|bin|safetensors|zip|tar|t?gz|bz2|xz))+$": "",

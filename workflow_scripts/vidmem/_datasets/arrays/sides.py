@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cache
 from typing import Any, NamedTuple
 
-from ..folders.tree import Tree, matcher
+from ..folders.tree import matcher
 from .names import Name, Says, read_name
 
 OTHER_SIDE = "an array of another side"
@@ -37,12 +37,12 @@ class Side(NamedTuple):
     read_as: tuple[str, ...] = ()
 
 
-def sides_of(names: Sequence[tuple[str, str]], source: Mapping[str, Any], tree: Tree, others: Sequence[str]) -> list[Side]:
+def sides_of(names: Sequence[tuple[str, str]], source: Mapping[str, Any], others: Sequence[str]) -> list[Side]:
     """The side of each array of images in a source.
 
     Args:
         names: relative path of the file, and the key in it or ''. Nested keys are joined by '/'.
-        others: relative paths of the images and videos that are files of their own.
+        others: relative paths of the images and videos that are files of their own, and of the arrays that are not read.
     """
     if not names:
         return []
@@ -59,6 +59,15 @@ def sides_of(names: Sequence[tuple[str, str]], source: Mapping[str, Any], tree: 
     sides[""] = Side(source["split"], "", marks)
     sides[TEST_ARRAYS] = Side("heldout", "", (*marks, TEST_ARRAYS))
     return [sides[role] for role in roles]
+
+
+def array_name(item_name: str) -> str:
+    """The name of the array or the stack of an item.
+
+    >>> array_name("mnist.npz/x_test#7"), array_name("take#2.npy")
+    ('mnist.npz/x_test', 'take#2.npy')
+    """
+    return re.sub(r"#\d+$", "", item_name)
 
 
 class _Neighbours:
@@ -79,14 +88,14 @@ class _Neighbours:
         """The arrays that have a counterpart.
 
         Args:
-            about: a path is read by its innermost part that says one of these things.
+            about: a path is read by a part that says one of these things.
             is_pair: takes the name of an array, that of a neighbour, and whether they are keys of one file.
         """
-        named = [parts for parts in self._arrays if _innermost(parts, about).says & about]
+        named = [parts for parts in self._arrays if _telling_part(parts, about).says & about]
         branches = defaultdict[Parts, dict[Name, set[str]]](lambda: defaultdict(set))
         for parts in self._all if named else ():
             for depth, part in enumerate(parts):
-                branches[parts[:depth]][_innermost(parts[depth:], about)].add(part)
+                branches[parts[:depth]][_telling_part(parts[depth:], about)].add(part)
 
         @cache
         def with_counterpart(above: Parts, own: Name, in_one_file: bool) -> set[str]:
@@ -96,16 +105,18 @@ class _Neighbours:
         for parts in named:
             file_depth = self._arrays[parts]
             for depth in range(file_depth if self._only_keys else 0, len(parts)):
-                own = _innermost(parts[depth:], about)
+                own = _telling_part(parts[depth:], about)
                 beside = with_counterpart(parts[:depth], own, depth >= file_depth) if own.says & about else ()
                 if any(part != parts[depth] for part in beside):
                     found.add(parts)
         return found
 
 
-def _innermost(parts: Parts, about: Says) -> Name:
-    """The innermost part that says one of some things; else the outermost."""
-    return next((name for name in map(read_name, reversed(parts)) if name.says & about), read_name(parts[0]))
+def _telling_part(parts: Parts, about: Says) -> Name:
+    """The innermost part that says one of some things; else the outermost. But all below `real/` or `fake/` is just that."""
+    names = [*map(read_name, parts)]
+    plain = (name for name in names if name.says in (Says.REAL, Says.GENERATED) and not name.other_words)
+    return next((name for name in (*plain, *reversed(names)) if name.says & about), names[0])
 
 
 def _roles(neighbours: _Neighbours, source: Mapping[str, Any]) -> dict[Parts, str]:
@@ -113,6 +124,9 @@ def _roles(neighbours: _Neighbours, source: Mapping[str, Any]) -> dict[Parts, st
     anything = SPLIT | SAMPLES | INPUTS
     if source.get("of_samples"):
         real = neighbours.find(anything, _is_real_beside_samples) - neighbours.find(anything, _is_conditional_beside_other)
+        if any(_telling_part(parts, anything).says == Says.TRAINING for parts in real):
+            tests = neighbours.find(SPLIT, _is_test_beside_training)
+            real |= {parts for parts in tests if _telling_part(parts, anything).says == Says.TEST}
         return dict.fromkeys(real, "real images beside samples")
     if source["split"] == "heldout":
         training = neighbours.find(SPLIT, lambda own, other, in_one_file: _is_test_beside_training(other, own, in_one_file))
@@ -148,15 +162,16 @@ def _is_real_beside_samples(own: Name, other: Name, in_one_file: bool) -> bool:
     if other.says & (INPUTS & ~Says.CONDITION) or (other.says and not other.says & SAMPLES):
         return False
     is_surely_real = bool(own.says & (Says.REAL | Says.NEIGHBOUR) or (own.says & SPLIT and own.data_words & {"x", "data"}))
-    if is_surely_real and (in_one_file or not own.other_words):
-        return True
-    if Says.OUTPUT in own.says and not is_surely_real:  # `samples_train` may be generated from training prompts
+    if is_surely_real and (in_one_file or own.other_words in (frozenset(), other.other_words)):
+        return bool(other.says) or in_one_file or not own.other_words  # `real_portrait` and `portrait` may be two prompts
+    if Says.OUTPUT in own.says:  # `samples_train` may be generated from training prompts
         return Says.GENERATED in other.says and Says.CONDITION not in own.says and own.other_words == other.other_words
     if own.says == Says.TEST and not (in_one_file or is_surely_real):  # trainers call their samples `validation`
         return False
-    if other.says & SAMPLES:
-        return in_one_file or _are_alike(own, other)
-    return not own.other_words and not other.other_words
+    if not other.says:
+        return not own.other_words and not other.other_words
+    # One further word may name the data set, as in `cifar_train`. More are a prompt, and `class_cond` is a kind of model.
+    return in_one_file or len(own.other_words - other.other_words) <= (Says.CONDITION not in own.says)
 
 
 def _is_conditional_beside_other(own: Name, other: Name, in_one_file: bool) -> bool:

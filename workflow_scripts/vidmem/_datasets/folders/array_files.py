@@ -147,7 +147,8 @@ class ArrayFiles:
         found = [(path, Batch(*fields)) for path, survey in self._surveys.items() for fields in survey.get("batches", ())]
         found = [(path, batch) for path, batch in found if not self._is_excluded(path, batch.key)]
         names = [(self._tree.name(path), batch.key) for path, batch in found]
-        sides = sides_of(names, self._source, self._tree, [*map(self._tree.name, self._footage.values())])
+        unread = [path / key for path, survey in self._surveys.items() for key in survey.get("unread", [""])]
+        sides = sides_of(names, self._source, [*map(self._tree.name, (*self._footage.values(), *unread))])
         ranges = {}
         for is_left_out in {bool(side.problem) for side in sides}:  # the other side may have another range
             own = {number: found[number][1] for number, side in enumerate(sides) if bool(side.problem) == is_left_out}

@@ -14,6 +14,7 @@ from ..._base.machine.faults import suppress_file_faults
 from ..._base.text import on_one_line, short_name, some
 from ..._config.schema import Config
 from ..._datasets.arrays.range_words import range_in_words, range_of_item
+from ..._datasets.arrays.sides import OTHER_SIDE, TEST_ARRAYS, array_name
 from ..._datasets.folders.folder import FORKED, NO_FOOTAGE, PREVIEW, SAVED_INPUT, SIDE_FILES
 from ..._datasets.folders.lerobot import EPISODES, LEFTOVER, UNKNOWN_EPISODES
 from ..._datasets.folders.logged_samples import EVENT_FILES
@@ -126,12 +127,23 @@ def folder_lines(title: str, keys: Config, items: Sequence[Item], caption: str, 
         "read as": "; ".join([*_guesses(read, videos, caption), *_ranges(read), *_looks(images, Look.of(keys))]),
         "not split": ", ".join(_first([_path(pattern) for pattern in keys.get("unsplit", ())])),
         "left out": ", ".join(_first([_path(pattern) for pattern in keys.get("exclude", ())])),
+        "held out by name": _arrays([item for item in read if TEST_ARRAYS in item.read_as]),
+        "left out by name": _arrays([item for item in items if item.problem.startswith(OTHER_SIDE)]),
         side_files: _ignored(item for item in items if item.problem),
         "NOT SPLIT": _unsplit_sheets(read),
         "NOT READ": "; ".join(_unread(items)),
     }
     told = [f"  {label}: {text}" for label, text in lines.items() if text]
     return [f"{title} {_path(keys['path'])}{first}: {', '.join(found)}", *told]
+
+
+def _arrays(items: Sequence[Item]) -> str:
+    """The arrays of some items whose names give them to another side."""
+    if not items:
+        return ""
+    names = [*map(_path, dict.fromkeys(array_name(item.name) for item in items))]
+    reasons = sorted({item.problem.removeprefix(f"{OTHER_SIDE}: ") for item in items})
+    return f"{', '.join(_first(names))}: {' or '.join(reasons) or some(len(items), 'item')} (include)"
 
 
 def _unsplit_sheets(items: Sequence[Item]) -> str:
