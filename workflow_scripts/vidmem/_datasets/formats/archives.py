@@ -13,13 +13,13 @@ import tempfile
 import threading
 import zipfile
 import zlib
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from functools import lru_cache, partial
 from pathlib import Path
-from typing import IO, NamedTuple
+from typing import IO, Any, NamedTuple
 
 from ..._base.machine.faults import raise_if_machine_fault
-from ..._base.unpacking import file_blocks, joined, member_blocks
+from ..._base.unpacking import BLOCK_BYTES, file_blocks, joined, member_blocks
 from ..._video.files import LOADING, check_file, state_of
 from ...errors import ClipError
 from ..items.item import readable
@@ -27,6 +27,7 @@ from .tars import MAX_MEMBERS, NO_END, TOO_MANY, TarMember, list_tar
 
 LARGEST_MEMBER = 10**9
 """Most bytes of a member, which is decoded from memory."""
+LARGE_MEMBER = f"a member of more than {LARGEST_MEMBER / 1e9:g} GB: unpack its archive"
 FAULTS = (OSError, EOFError, ValueError, RuntimeError, zipfile.BadZipFile, tarfile.TarError, zlib.error, lzma.LZMAError)
 """What the libraries raise on a damaged file. An unknown compression and a missing password are RuntimeErrors."""
 
@@ -37,20 +38,29 @@ class Member(NamedTuple):
     Attributes:
         size: unpacked, in bytes.
         read: gives its first so many bytes, or all for None.
+        entry: what the archive states of it.
         problem: why it cannot be read; '' if it can.
         joined: whether it lies behind the first end mark of a tar.
     """
 
     size: int
     read: Callable[[int | None], bytes]
+    entry: zipfile.ZipInfo | TarMember
     problem: str = ""
     joined: bool = False
 
 
 class Archive(NamedTuple):
-    """The members of an archive by their relative names, and why there may be more; '' if there are no more."""
+    """A zip or tar file.
+
+    Attributes:
+        members: by their relative names.
+        blocks: gives the content for a member's entry block by block, also beyond LARGEST_MEMBER.
+        damage: why there may be more members; '' if there are no more.
+    """
 
     members: dict[str, Member]
+    blocks: Callable[[Any], Iterator[bytes]]
     damage: str = ""
 
 
@@ -145,7 +155,7 @@ def _add(members: dict[str, Member], stated: str, member: Member) -> None:
     if name in members:
         stem, ending = os.path.splitext(name)
         name = f"{stem} (member {len(members) + 1}){ending}"
-    large = f"a member of more than {LARGEST_MEMBER / 1e9:g} GB: unpack its archive" if member.size > LARGEST_MEMBER else ""
+    large = LARGE_MEMBER if member.size > LARGEST_MEMBER else ""
     members[name] = member._replace(problem=member.problem or large)
 
 
@@ -162,10 +172,11 @@ def _zip(path: Path, most_gb: float) -> Archive:
 
     for info in listed:
         problem = "its archive has a password: unpack it" if info.flag_bits & 1 else ""
-        _add(members, info.filename, Member(info.file_size, partial(read, info), problem))
+        _add(members, info.filename, Member(info.file_size, partial(read, info), info, problem))
     with open(path, "rb") as start:  # a zip is listed from its end, and so only the last one of several
         follows_another = start.read(4) == b"PK\3\4" and all(info.header_offset for info in file.infolist())
-    return Archive(members, "it begins with another zip, which is not listed: keep zips apart" * follows_another)
+    damage = "it begins with another zip, which is not listed: keep zips apart" * follows_another
+    return Archive(members, partial(member_blocks, file), damage)
 
 
 def _tar(path: Path, most_gb: float) -> Archive:
@@ -179,18 +190,21 @@ def _tar(path: Path, most_gb: float) -> Archive:
         raise _too_many()
     members, size, in_turn = dict[str, Member](), file.seek(0, os.SEEK_END), threading.Lock()  # threads share the file
 
-    def read(one: TarMember, most: int | None) -> bytes:
-        wanted = one.size if most is None else min(most, one.size)
+    def read(one: TarMember, most: int | None, start: int = 0) -> bytes:
+        wanted = one.size if most is None else min(most, one.size - start)
         with in_turn:
-            file.seek(one.offset)
+            file.seek(one.offset + start)
             content = file.read(wanted) if one.offset + one.size <= size else b""
         if len(content) < wanted:
             raise EOFError
         return content
 
+    def blocks_of(one: TarMember) -> Iterator[bytes]:
+        return (read(one, BLOCK_BYTES, start) for start in range(0, one.size, BLOCK_BYTES))
+
     for one in listed:
         problem = "" if one.plain else "a member that is a link or no plain file"
-        _add(members, one.name, Member(one.size, partial(read, one), problem, one.joined))
+        _add(members, one.name, Member(one.size, partial(read, one), one, problem, one.joined))
     if damage == NO_END or not whole:
-        return Archive(members, "the rest of a tar that is damaged or ends too early")
-    return Archive(members, damage and f"a damaged tar: {damage}")
+        return Archive(members, blocks_of, "the rest of a tar that is damaged or ends too early")
+    return Archive(members, blocks_of, damage and f"a damaged tar: {damage}")

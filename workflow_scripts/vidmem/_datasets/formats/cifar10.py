@@ -1,4 +1,4 @@
-"""CIFAR-10: binary batches with one record for each picture. The batches for Python are pickles and are refused.
+"""CIFAR-10: binary batches with one record for each picture. The batches for Python are read as a folder of arrays.
 
 Listing needs the standard library only; reading pixels needs numpy.
 """
@@ -18,6 +18,7 @@ from ..items.item import Item, make_item
 if TYPE_CHECKING:
     import numpy as np
 
+CIFAR_SHAPE = (3, 32, 32)
 CIFAR_RECORD = 3073  # bytes: one of the label, then 32 x 32 each of red, green and blue
 CIFAR_BATCHES = {**{f"data_batch_{number}.bin": "member" for number in range(1, 6)}, "test_batch.bin": "heldout"}
 
@@ -92,5 +93,5 @@ def read_record(path: Path, part: str) -> np.ndarray:
         record = file.read(CIFAR_RECORD)
     if len(record) < CIFAR_RECORD:
         raise ClipError("undecodable", "the batch ends within this record")
-    planes = np.frombuffer(record, np.uint8, offset=1).reshape(3, 32, 32)
+    planes = np.frombuffer(record, np.uint8, offset=1).reshape(CIFAR_SHAPE)
     return np.ascontiguousarray(planes.transpose(1, 2, 0))[None]

@@ -1,27 +1,31 @@
 """Read the tensors of a file that torch has saved, without torch and without running anything that the file names.
 
 Such a file is a ZIP archive. Its member `data.pkl` describes the modules and their tensors, and `data/<key>` has the numbers.
-Loading a pickle would call any function that it names. So it is only parsed here, and no name in it is ever imported.
 """
 
 from __future__ import annotations
 
+import io
 import math
+import re
 import zipfile
 import zlib
 from collections.abc import Iterator
 from pathlib import Path
-from pickletools import genops
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 import numpy as np
 
+from ..._base.pickle_parser import Budget, Call, Parser
 from ...errors import VidmemError
 
 MOST_BYTES = 200_000_000
 """Largest unpacked size of an archive. SSCD's ResNet-50 has 99 MB."""
 _DAMAGE = (zipfile.BadZipFile, zlib.error, EOFError, LookupError, TypeError, ValueError, AttributeError, RuntimeError)
 """What reading an archive or a pickle of another layout raises."""
+_TENSOR = "torch._utils._rebuild_tensor_v2"
+_EXPECTED = re.compile(rf"__torch__.*|collections\.OrderedDict|torch\.jit\._pickle\..*|torch\.\w+Storage|{_TENSOR}")
+"""The functions and classes that a file of weights names."""
 
 
 class _Tensor(NamedTuple):
@@ -34,64 +38,9 @@ class _Tensor(NamedTuple):
     strides: tuple[int, ...]
 
 
-def _built(name: str, arguments: tuple) -> Any:
-    """What stands for the result of a call in the pickle. Modules and state dictionaries become plain dictionaries."""
-    if name.startswith("__torch__") or name == "collections OrderedDict":
-        return {}
-    if name == "torch._utils _rebuild_tensor_v2":
-        (_, storage_type, key, *_), offset, shape, strides, *_ = arguments
-        return _Tensor(storage_type, key, offset, shape, strides)
-    if name.startswith("torch.jit._pickle "):  # these only state the type of a list's elements
-        return arguments[0]
-    raise ValueError(f"a call of {name}")
-
-
-def _parse(description: bytes) -> Any:
-    """The plain values that a pickle of protocol 2 describes. Its instructions work on a stack; see the module pickletools."""
-    stack: list[Any] = []
-    marks: list[int] = []
-    memo: dict[Any, Any] = {}
-
-    def take(start: int) -> tuple:
-        taken = tuple(stack[start:])
-        del stack[start:]
-        return taken
-
-    for instruction, argument, _ in genops(description):
-        match instruction.name:
-            case "BININT" | "BININT1" | "BININT2" | "LONG1" | "BINFLOAT" | "BINUNICODE" | "GLOBAL":
-                stack.append(argument)  # a function or a class is only its name
-            case "NONE" | "NEWTRUE" | "NEWFALSE":
-                stack.append(None)
-            case "EMPTY_DICT":
-                stack.append({})
-            case "EMPTY_LIST" | "EMPTY_TUPLE":
-                stack.append(())
-            case "MARK":
-                marks.append(len(stack))
-            case "TUPLE":
-                stack.append(take(marks.pop()))
-            case "TUPLE1" | "TUPLE2" | "TUPLE3":
-                stack.append(take(-int(instruction.name[-1])))
-            case "APPEND" | "APPENDS":  # no list holds weights
-                take(-1 if instruction.name == "APPEND" else marks.pop())
-            case "SETITEM" | "SETITEMS":
-                items = take(-2 if instruction.name == "SETITEM" else marks.pop())
-                stack[-1].update(zip(items[::2], items[1::2]))
-            case "BUILD":
-                attributes = stack.pop()
-                stack[-1].update(attributes)
-            case "REDUCE" | "NEWOBJ":
-                stack.append(_built(*take(-2)))
-            case "BINPUT" | "LONG_BINPUT":
-                memo[argument] = stack[-1]
-            case "BINGET" | "LONG_BINGET":
-                stack.append(memo[argument])
-            case "PROTO" | "BINPERSID" | "STOP":  # a storage stays the tuple that refers to it
-                pass
-            case other:
-                raise ValueError(f"the instruction {other}")
-    return stack.pop()
+def _check_name(name: str) -> None:
+    if not _EXPECTED.fullmatch(name):
+        raise ValueError(f"a call of {name}")
 
 
 def read_tensors(path: Path) -> dict[str, np.ndarray]:
@@ -105,22 +54,26 @@ def read_tensors(path: Path) -> dict[str, np.ndarray]:
             if sum(member.file_size for member in archive.infolist()) > MOST_BYTES:
                 raise ValueError(f"more than {MOST_BYTES // 10**6} MB")
             folder = archive.namelist()[0].partition("/")[0]
-            root = _parse(archive.read(f"{folder}/data.pkl"))
+            root = Parser(io.BytesIO(archive.read(f"{folder}/data.pkl")), _check_name).parse()
             return {
                 name: _numbers(archive.read(f"{folder}/data/{tensor.key}"), tensor)
-                for name, tensor in _named_tensors(root)
-                if tensor.storage_type == "torch FloatStorage"
+                for name, tensor in _named_tensors(root, Budget())
+                if tensor.storage_type == "torch.FloatStorage"
             }
     except _DAMAGE as error:
         raise VidmemError("tensors as torch saves them", error, str(path), "name sscd_disc_mixup.torchscript.pt") from error
 
 
-def _named_tensors(module: dict, prefix: str = "") -> Iterator[tuple[str, _Tensor]]:
-    for name, value in module.items():
-        if isinstance(value, _Tensor):
-            yield f"{prefix}{name}", value
-        elif isinstance(value, dict):
-            yield from _named_tensors(value, f"{prefix}{name}.")
+def _named_tensors(module: Call, budget: Budget, prefix: str = "") -> Iterator[tuple[str, _Tensor]]:
+    """A state dictionary has its tensors as pairs, and a module as attributes."""
+    for name, value in module.pairs or (module.state and module.state.pairs) or ():
+        budget.spend()
+        if isinstance(value, Call) and value.name == _TENSOR:
+            storage, offset, shape, strides, *_ = value.arguments
+            _, storage_type, key, *_ = storage.arguments[0]
+            yield prefix + name, _Tensor(storage_type.text, key, offset, shape, strides)
+        elif isinstance(value, Call) and isinstance(name, str):
+            yield from _named_tensors(value, budget, f"{prefix}{name}.")
 
 
 def _numbers(storage: bytes, tensor: _Tensor) -> np.ndarray:

@@ -2,19 +2,16 @@
 
 from __future__ import annotations
 
-import math
 import mmap
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from dataclasses import dataclass, field
-from functools import partial
 from typing import Any, NamedTuple
 
 import numpy as np
 from numpy.lib.array_utils import byte_bounds
 
-from .regions import Region, reporting_damage
+from .number_types import decoded
 
-MOST_AXES = 32
 RESIDENT_BYTES = 2**22
 """Most bytes of a file that a copy ranges over before their pages are released."""
 NEIGHBOUR_BYTES = 2**21
@@ -51,17 +48,6 @@ class Container:
     opaque: dict[str, str] = field(default_factory=dict)
 
 
-def array_in(region: Region, shape: Sequence[int], dtype: np.dtype, order: str = "C") -> StoredArray:
-    """The array at the start of a region. Raises ValueError if the region is too small."""
-    region.part(0, math.prod(shape) * dtype.itemsize)
-    return StoredArray(tuple(shape), dtype.newbyteorder("="), partial(_mapped, region, shape, dtype, order))
-
-
-def _mapped(region: Region, shape: Sequence[int], dtype: np.dtype, order: Any) -> np.ndarray:
-    with reporting_damage():
-        return np.ndarray(shape, dtype, region.file.opened().mapped(), region.start, order=order)
-
-
 def copied(view: np.ndarray) -> np.ndarray:
     """The numbers of a view of a stored array, contiguous and of the type that StoredArray states.
 
@@ -75,7 +61,7 @@ def copied(view: np.ndarray) -> np.ndarray:
         _copy_and_release(view, numbers, owner)
     else:
         numbers[...] = view
-    return numbers
+    return decoded(numbers)
 
 
 def _copy_and_release(view: np.ndarray, destination: np.ndarray, pages: mmap.mmap) -> None:
