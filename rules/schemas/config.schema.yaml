@@ -261,6 +261,11 @@ $defs:
     description: Patterns of files and folders to skip, such as *.7z or /val.
     type: array
     items: {type: string, minLength: 1}
+  only:
+    description: Names or shell patterns of the only files and folders to read, relative to the path.
+    type: array
+    minItems: 1
+    items: {type: string, pattern: "^[^/]"}
   splits:
     description: Splits of the corpus to choose from.
     type: array

@@ -128,3 +128,4 @@ $defs:
       max_unpacked_gb: {expert: true, $ref: "#/$defs/max_unpacked_gb"}
       include: {expert: true, $ref: "#/$defs/include"}
       exclude: {expert: true, $ref: "#/$defs/exclude"}
+      only: {expert: true, $ref: "#/$defs/only"}

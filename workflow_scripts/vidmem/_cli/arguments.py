@@ -22,11 +22,12 @@ from .._workflow.setup.folder_options import (
     add_options,
     add_side_levels,
 )
+from .._workflow.setup.path_words import CONFIGURATIONS as CONFIGURATIONS
+from .._workflow.setup.path_words import with_joined_paths
 from ..errors import VidmemError
 from .cache_command import add_cache_options
 from .invert_command import add_invert_options
 
-CONFIGURATIONS = (".yaml", ".yml", ".json")
 COMMANDS = {
     "audit": "audit samples or a model against training data; without arguments, run the built-in example",
     "content": "the same by content only, which is faster",
@@ -156,7 +157,7 @@ def parse(words: Sequence[str]) -> argparse.Namespace:
         SystemExit: the help or the version was asked for, and is printed.
     """
     end = words.index("--") if "--" in words else len(words)
-    own, last = list(words[:end]), words[end + 1 :]
+    own, last = with_joined_paths(words[:end], (*COMMANDS, "help")), words[end + 1 :]
     if "help" in own[:1] or (own[-1:] == ["help"] and len(own) - 1 in _free_words(own)[0]):
         own = [*(word for word in own[:2] if word in COMMANDS), "--help"]
     if own and own[0] in SUBJECTS and last and _subject(own[1:], 0, own[0]) is None:
@@ -172,7 +173,7 @@ def parse(words: Sequence[str]) -> argparse.Namespace:
     if "--follow" in rest:
         raise VidmemError("vidmem audit with --follow", f"vidmem {given.command}", "vidmem", "vidmem audit --help")
     _check_options(rest, given)
-    if given.command in BEFORE_TRAINING and rest and os.path.isdir(rest[0]):
+    if given.command in BEFORE_TRAINING and rest and _is_further_set(rest[0], given):
         raise VidmemError("one folder", f"also {rest[0]}", "vidmem", "vidmem duplicates FOLDER --against OTHER")
     if rest and rest[0] == own[1] and not rest[0].startswith("-") and not rest[0].endswith(CONFIGURATIONS):
         if os.path.isdir(rest[0]):
@@ -184,11 +185,17 @@ def parse(words: Sequence[str]) -> argparse.Namespace:
         option = word if word.startswith("-") else option
         is_value = word == option or (given.rest[-1:] == [option] and option in PROFILES)
         if word not in ("--configfile", "--configfiles"):
-            named = option.startswith("--configfile") or (by_name and not is_value and _is_configuration(word))
+            named = option.startswith("--configfile") or (by_name and not is_value and is_configuration(word))
             (given.configurations if named else given.rest).append(word)
     for word in last:
-        (given.configurations if by_name and _is_configuration(word) else given.targets).append(word)
+        (given.configurations if by_name and is_configuration(word) else given.targets).append(word)
     return given
+
+
+def _is_further_set(word: str, given: argparse.Namespace) -> bool:
+    """Whether a word is a folder, or a file that a shell has found beside the one that `duplicates` or `split` reads."""
+    folders = {os.path.dirname(path) for path in (given.subject, given.against) if path and not is_configuration(str(path))}
+    return os.path.isdir(word) or (os.path.isfile(word) and os.path.dirname(word) in folders and not is_configuration(word))
 
 
 def _own_options() -> dict[str, Arity]:
@@ -271,7 +278,7 @@ def _check_options(rest: Sequence[str], given: argparse.Namespace) -> None:
             raise VidmemError(expected, word, "vidmem", f"vidmem {given.command} --help")
 
 
-def _is_configuration(word: str) -> bool:
+def is_configuration(word: str) -> bool:
     """Whether a word names a configuration, and no setting or target. A mistyped name does, so that it gets an error."""
     if not word.endswith(CONFIGURATIONS) or OUTPUT.fullmatch(word):
         return False

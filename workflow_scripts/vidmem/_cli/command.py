@@ -32,7 +32,7 @@ from .._workflow.setup.folder_options import OF_MODEL, READING
 from .._workflow.snakemake_internals.patches.brief_output import BRIEF_SNAKEMAKE
 from .._workflow.snakemake_internals.patching import are_switched_off
 from ..errors import VidmemError
-from .arguments import BEFORE_TRAINING, COMMANDS, COPIES_FOUND, WITHOUT_SNAKEMAKE, parse
+from .arguments import BEFORE_TRAINING, COMMANDS, COPIES_FOUND, WITHOUT_SNAKEMAKE, is_configuration, parse
 from .arguments import CONFIGURATIONS as CONFIGURATIONS
 from .cache_command import run_cache_command
 from .follow_options import check_follow, threads_of
@@ -265,8 +265,11 @@ def _call(given: Namespace) -> list[str]:
     if command == "gate" and given.fail_on_memorized:
         asked.append("gate={new_sources: 0}")
     rest = [_shipped(word, "profiles/") for word in rest]
-    targets = [*[command] * (command in TARGETS), *given.targets]
-    call = ["--snakefile", _seen(folder / "Snakefile"), "--configfile", *files, *_with_setting(asked, rest, cores)]
+    # Snakemake would take a target directly after --configfile or --config for one more value.
+    leading = [] if cores else list(takewhile(_is_target, rest))
+    options = _with_setting(asked, rest[len(leading) :], cores)
+    targets = [*[command] * (command in TARGETS), *leading, *given.targets]
+    call = ["--snakefile", _seen(folder / "Snakefile"), "--configfile", *files, *options]
     return [*call, "--", *targets] if targets else call
 
 
@@ -276,6 +279,10 @@ def _subject_settings(given: Namespace) -> list[str]:
         raise VidmemError(f"a file after vidmem {given.command}", given.subject, os.getcwd())
     further = [f"{key}={option_text(value)}" for key in ("unseen", "clip_levels") if (value := getattr(given, key, None))]
     return [f"{ASKED[given.command]}={given.subject}", *further]
+
+
+def _is_target(word: str) -> bool:
+    return not word.startswith("-") and "=" not in word and not is_configuration(word)
 
 
 def _with_labels(given: Namespace, file: Path) -> list[str]:

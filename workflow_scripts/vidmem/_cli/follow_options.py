@@ -22,7 +22,10 @@ def check_follow(given: Namespace) -> None:
         raise VidmemError("--training and --generated", got, WHERE, "vidmem audit --help")
     if len(given.generated) > 1:
         raise VidmemError("one --generated", len(given.generated), WHERE, "start one command for each folder")
-    (folder,) = given.generated
+    (samples,) = given.generated
+    folder = samples.path
+    if samples.only:
+        raise VidmemError("a folder that gets new samples", f"the file {samples}", WHERE, "name its folder")
     if folder.exists() and not folder.is_dir():
         raise VidmemError("a folder that gets new samples", f"the file {folder}", WHERE, "leave out --follow")
     if Path("results").resolve().is_relative_to(folder.resolve()):

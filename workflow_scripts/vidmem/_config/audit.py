@@ -83,6 +83,7 @@ OPTIONAL = ("vae", "compile", "components", "first_frame", "drop_frames", "argum
 BY_CLASS = ("DiTPipeline", "ConsistencyModelPipeline")
 """Pipelines that take a class in place of a prompt."""
 _PACKED = (".npy", ".npz", ".zip", ".tar", ".gz", ".tgz", ".bz2", ".tbz2", ".xz", ".txz")
+_TENSORS = (".pt", ".pth", ".pkl", ".pickle", ".safetensors", ".bin", "")
 NOT_INVERTED = ("label", "corpus", "checkpoint", "slots", "offload", "study", "base_revision")
 
 
@@ -455,7 +456,7 @@ def is_prompted(model: Config) -> bool:
 
 def _has_no_list(model: Config) -> bool:
     """Whether samples lie in a folder, an archive or an array."""
-    return Path(model["path"]).is_dir() or Path(model["path"]).suffix.lower() in _PACKED
+    return Path(model["path"]).is_dir() or Path(model["path"]).suffix.lower() in (*_PACKED, *_TENSORS)
 
 
 def generation_keys(model: Config) -> Config:

@@ -164,6 +164,7 @@ OF_FOLDERS = (
     "max_unpacked_gb",
     "include",
     "exclude",
+    "only",
 )
 """Keys of a source that only say how a folder is listed."""
 

@@ -14,11 +14,11 @@ from pathlib import Path
 from typing import NamedTuple
 
 from .._base.code_digest import digest_packages
-from .._base.folder_walk import walk_folder
 from .._base.identity import hash_text
 from .._base.machine.faults import suppress_file_faults
 from .._base.plugins import LAYOUT_GROUP, digest_plugin
 from .folders.episode_lists import folder_of
+from .folders.named_files import walk_source
 from .items.item import Item, Place
 from .items.places import Episode, Row
 from .layouts import LAYOUTS
@@ -73,7 +73,11 @@ def digest_lists(sources: Sequence[dict]) -> str:
     states += [digest_plugin(LAYOUT_GROUP, source["kind"]) for source in sources]
     for source in (source for source in sources if not source.get("repository")):  # the others have a pin
         path, layout = Path(source["path"]), LAYOUTS[source["kind"]]
-        files = list_parts(source, LISTS) if layout.columns else [entry.path for entry in walk_folder(folder_of(path))]
+        files = (
+            list_parts(source, LISTS)
+            if layout.columns
+            else [entry.path for entry in walk_source(source | {"path": folder_of(path)})]
+        )
         beside = layout.beside(path) if layout.beside else None
         for file in (path, *files, *([beside] if beside else [])):
             with suppress_file_faults(OSError, ValueError):

@@ -10,13 +10,13 @@ from operator import itemgetter
 from pathlib import Path, PurePosixPath
 from typing import Any
 
-from .._base.folder_walk import walk_folder
 from .._base.lists.list_cells import cell_text
 from .._base.lists.list_columns import find_columns
 from .._base.lists.list_files import Rows, open_list, own_reader
 from .._base.packed import PackedSort
 from ..errors import VidmemError
 from .folders.caption_lists import ENDINGS, FILES, MOST, key_of
+from .folders.named_files import walk_source
 from .formats.cells import holds_media
 from .items.places import Row
 from .layouts import LAYOUTS
@@ -27,7 +27,7 @@ FILE_COLUMN = f"path|{FILES}"
 def tables_of(dataset: Mapping[str, Any]) -> list[Path]:
     """The files that may have the column: the list itself, or the tables in the folder, the outermost first."""
     root = Path(dataset["path"])
-    paths = [entry.path for entry in walk_folder(root) if not entry.problem] if root.is_dir() else [root]
+    paths = [entry.path for entry in walk_source(dataset) if not entry.problem] if root.is_dir() else [root]
     tables = [path for path in paths if path.suffix.lower() in ENDINGS]
     # A folder may have a JSON file beside each of its videos.
     return sorted(tables, key=lambda path: (path.suffix.lower() == ".json", len(path.parts)))[:MOST]

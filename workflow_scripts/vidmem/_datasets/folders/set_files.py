@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ..._base.folder_walk import entries_of, walk_folder
+from ..._base.folder_walk import entries_of
 from ..._base.identity import hash_text
 from ..._base.machine.faults import suppress_file_faults
 from ..._base.machine.system import relative
@@ -23,6 +23,7 @@ from ..items.places import FRAMES, MEMBER, Runs, files_of, frames_from, parse_pa
 from .caption_lists import PATH_LISTS, PROMPT_LISTS
 from .episode_lists import folder_of
 from .folder import SIDE_FILES
+from .named_files import walk_source
 from .roles import ending_of, folders_above, of_folder
 from .tree import is_hidden, matcher
 
@@ -82,7 +83,7 @@ class SetFiles:
         self.videos_of_frames: dict[str, str] = {}
         self.archives: dict[str, list[str]] = {}
         self._runs: dict[str, Runs] = {}
-        for file in [path] if self.subject else (entry.path for entry in walk_folder(path)):
+        for file in [path] if self.subject else (entry.path for entry in walk_source({**source, "path": path})):
             self.add(file)
         for item in items:
             if _member_of(item):

@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from ..._base.folder_walk import ATTRIBUTES, Entry, walk_folder
+from ..._base.folder_walk import ATTRIBUTES, Entry
 from ..._base.machine.faults import suppress_file_faults
 from ..._video.files import File, check_file, open_content
 from ...errors import ClipError, VidmemError
@@ -21,6 +21,7 @@ from ..items.guesses import Guesses
 from ..items.item import UNREAD, Place, is_event_file
 from ..items.places import MEMBER, part_text
 from .endings import rules_out_arrays
+from .named_files import walk_source
 
 if TYPE_CHECKING:
     from ..formats.archives import Archive, Member
@@ -103,8 +104,9 @@ class Tree:
         path, excluded = Path(source["path"]), matcher(source.get("exclude", ()))
         packed = is_packed(path) and path.is_file()
         self.root, self.most_gb = path.parent if packed else path, source.get("max_unpacked_gb", UNPACKED_GB)
-        self.included, self._members = matcher(source.get("include", ())), dict[Path, tuple[Path, str]]()
-        found = [Entry(path)] if packed else list(walk_folder(path))
+        self.included = matcher([*source.get("include", ()), *filter(is_hidden, source.get("only", ()))])
+        self._members = dict[Path, tuple[Path, str]]()
+        found = [Entry(path)] if packed else walk_source(source)
         if not packed and found and found[0].path == path:
             raise VidmemError("a folder", found[0].problem or "a file", f"{path} (source {source['name']})")
         self.is_excluded = excluded

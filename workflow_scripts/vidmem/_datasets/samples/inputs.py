@@ -13,11 +13,11 @@ from contextlib import suppress
 from pathlib import Path, PurePosixPath
 from typing import Any, NamedTuple
 
-from ..._base.folder_walk import walk_folder
 from ..._base.lists.list_columns import find_columns
 from ..._base.lists.list_faults import each_made
 from ...errors import VidmemError
 from ..folders.caption_lists import ENDINGS, FILES, key_of
+from ..folders.named_files import walk_source
 from ..folders.tree import is_hidden, matcher
 from ..items.guesses import Guesses
 from ..items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, Place
@@ -165,7 +165,7 @@ def _visible_files(model: Mapping[str, Any]) -> dict[str, Path]:
     """The files below the folder of a model that are neither hidden nor excluded, by their relative paths."""
     folder = Path(model["path"])
     is_excluded = matcher(model.get("exclude", ()))
-    entries = walk_folder(folder) if os.path.isdir(folder) else ()
+    entries = walk_source(model) if os.path.isdir(folder) else ()
     files = {"/".join(entry.path.parts[len(folder.parts) :]): entry.path for entry in entries if not entry.problem}
     return {name: path for name, path in files.items() if not is_hidden(name) and not is_excluded(name)}
 

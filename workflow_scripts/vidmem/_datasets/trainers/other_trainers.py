@@ -38,7 +38,7 @@ _PROMPT_AT_END = re.compile(
     r"(?:(?:^|[-_ ])(?:(?:prompt|p|seed|sample|img|image|video|idx|class|gpu)[-_= ]?\d+|\d{1,3}))+$", re.IGNORECASE
 )
 _PROMPT_FOLDER = re.compile(r"(prompt|p|seed|sample|class|gpu)?[-_= ]?\d{1,3}|prompt.*|an?[-_ ].+", re.IGNORECASE)
-_RUN_WORDS = r"(?<![a-z])(?:run|exp|experiment|version|v|lr|lora|model|rank|dim|trial|\de)"
+_RUN_WORDS = r"(?<![a-z])(?:run|exp|experiment|version|v|lr|lora|model|rank|dim|trial|[ds]it-(?:xl|[sbl])|\de)"
 OF_RUN = re.compile(rf"{_RUN_WORDS}(?-i:(?![a-z]))|20\d\d-?\d\d-?\d\d", re.IGNORECASE)
 _NO_SAMPLE = re.compile(r"checkpoint-\d+/assets/|\.(bin|pt|pth|pkl|ckpt|safetensors|distcp)$")
 """The images of a model card repeat samples, and the state of a trainer may be listed as a file that was not read."""

@@ -20,13 +20,16 @@ from ..._base.machine.system import DEVICE, WINDOWS, relative
 from ..._config.checks import OF_FOLDERS
 from ..._config.completion import complete_config
 from ..._config.schema import Config, load_schema
+from ..._datasets.folders.named_files import matching_paths
 from ..._datasets.items.item import VIDEO_SUFFIXES, Item, readable
 from ..._datasets.layouts import LAYOUTS, is_still
 from ..._datasets.samples.first_frames import checked_folder
 from ..._datasets.samples.listing import as_source
 from ...errors import VidmemError
 from .first_pass import first_pass_by_size, with_chosen_first_pass
-from .given_paths import is_dataset, is_folder, is_list
+from .given_paths import is_dataset, is_folder, is_list, no_set_error
+from .given_sets import GivenSet
+from .path_words import with_joined_paths
 from .training_steps import sample_names_key
 
 FEW_BYTES = 10**10
@@ -65,7 +68,7 @@ def write_audit(words: Sequence[str]) -> tuple[Path, list[str]]:
 
     parser = Parser("vidmem audit", allow_abbrev=False, add_help=False)
     add_options(parser)
-    given, others = parser.parse_known_args(words)
+    given, others = parser.parse_known_args(with_joined_paths(words))
     return write_configuration(given, others), others
 
 
@@ -82,6 +85,11 @@ def save_configuration(file: Path, settings: _Keys) -> None:
     file.write_text(yaml.safe_dump(settings, sort_keys=False), encoding="utf-8")
 
 
+def _sample_labels(generated: Sequence[GivenSet]) -> list[str]:
+    """The label of each model after --generated."""
+    return labels_of([one.path / one.name for one in generated])
+
+
 def _loaded_labels(given: argparse.Namespace) -> list[str]:
     """The label of the model after --model; none without that option."""
     if not given.model:
@@ -93,10 +101,16 @@ def stored_configuration(given: argparse.Namespace) -> tuple[Path, _Keys]:
     """The configuration file that some options stand for, and what it holds; {} if it is new. Errors: see write_audit."""
     _check_given(given)
     generated = given.generated or []
-    labels = labels_of(generated)
+    labels = _sample_labels(generated)
+    n_sets = len({(one.path.resolve(), one.only) for one in generated})
     loaded = _loaded_labels(given)
-    if len({*map(name_of, labels)} | {*map(name_of, loaded)}) < len({folder.resolve() for folder in generated}) + len(loaded):
-        raise VidmemError("models of different names", ", ".join([*labels, *loaded]), "vidmem audit", "rename a folder")
+    if len({*map(name_of, labels)} | {*map(name_of, loaded)}) < n_sets + len(loaded):
+        raise VidmemError(
+            "models of different names",
+            ", ".join([*labels, *loaded]),
+            "vidmem audit",
+            "rename a folder, or write --generated NAME=PATH",
+        )
     file = Path("results", name_of(given.name or "-".join([*labels, *loaded])), "audit.yaml")
     stored = yaml.safe_load(file.read_text(encoding="utf-8")) if file.is_file() else {}
     return file, stored
@@ -105,7 +119,7 @@ def stored_configuration(given: argparse.Namespace) -> tuple[Path, _Keys]:
 def configuration_of(given: argparse.Namespace, others: Sequence[str], file: Path, stored: _Keys) -> _Keys:
     """The content of that file for the folders as they are now; see write_audit."""
     generated = given.generated or []
-    labels = labels_of(generated)
+    labels = _sample_labels(generated)
     former = {source["name"]: source for source in stored.get("corpora", {}).get("training", {}).get("sources", ())}
     folders = {name: folder for name, folder in (("training", given.training), ("held-out", given.held_out)) if folder}
     sources = {name: reading_keys(folder, given, former.get(name, {}), name) for name, folder in folders.items()}
@@ -208,13 +222,9 @@ def _check_given(given: argparse.Namespace) -> None:
         hint = "a model that runs here starts from the first frames of the training videos"
         raise VidmemError("--generated with --first-frames", "no --generated", "vidmem audit", hint)
     samples = [] if getattr(given, "follow", False) else given.generated or []  # a followed folder may come later
-    for folder in filter(None, (given.training, *samples, given.held_out)):
-        if not (is_folder(folder) if folder in samples else is_dataset(folder)):
-            raise VidmemError(
-                "a folder of videos or images",
-                f"{folder}, which {'is a file' if folder.exists() else 'does not exist'}",
-                os.getcwd(),
-            )
+    for one in filter(None, (given.training, *samples, given.held_out)):
+        if not (is_folder(one.path) if one in samples else is_dataset(one.path)):
+            raise no_set_error(one.path)
 
 
 def audit_of(sides: Mapping[str, _Keys]) -> _Keys:
@@ -270,13 +280,13 @@ def _kept_keys(folders: Sequence[_Keys], given: argparse.Namespace) -> list[str]
     return sorted({key for key, value in stated if key != "levels" or value not in of_sides})
 
 
-def reading_keys(folder: Path, given: argparse.Namespace, former: _Keys, side: str) -> _Keys:
+def reading_keys(folder: GivenSet, given: argparse.Namespace, former: _Keys, side: str) -> _Keys:
     """The path of a folder, and the keys of READING: from the command line, else as they were."""
     from .folder_options import READING
 
     stated = {key: former.get(key) if getattr(given, key) is None else getattr(given, key) for key in READING}
     stated["levels"] = getattr(given, SIDE_OPTIONS[side], None) or stated["levels"]
-    return {"path": str(folder)} | {key: value for key, value in stated.items() if value is not None}
+    return {"path": str(folder.path)} | folder.selection | {key: value for key, value in stated.items() if value is not None}
 
 
 def with_source_keys(run: str, sources: Mapping[str, _Keys], models: Mapping[str, _Keys]) -> _Keys:
@@ -382,7 +392,8 @@ def _training_items(settings: _Keys) -> list[Item]:
     source, *others = settings["corpora"]["training"]["sources"]
     found, top = footage_of(source | {"captions": "sidecar"}), Path(source["path"]).resolve()
     others += [model for model in settings["models"].values() if model["kind"] == "files"]
-    for inner in (folder for keys in others if top in (folder := Path(keys["path"]).resolve()).parents):
+    whole = (keys for keys in others if "only" not in keys)
+    for inner in (folder for keys in whole if top in (folder := Path(keys["path"]).resolve()).parents):
         found = [item for item in found if not Path(item.place.file).resolve().is_relative_to(inner)]
     return found
 
@@ -396,10 +407,19 @@ def _check_same(file: Path, stored: _Keys, settings: _Keys) -> None:
     if stored and (former := list(_folders(stored))) != list(_folders(settings)):
         told = ", ".join(os.path.normpath(file.parent / folder) for folder in former)
         raise VidmemError("a new name for other folders", f"results of {told}", str(file.parent), "add --name NAME")
+    for before, now in zip(_sets(stored), _sets(settings)) if stored else ():
+        files = [set(matching_paths(file.parent / keys["path"], keys.get("only", ()))) for keys in (before, now)]
+        if all(files) and files[0].isdisjoint(files[1]):  # a set may grow or shrink, as a folder does
+            told = os.path.normpath(min(files[0]))
+            raise VidmemError("a new name for other files", f"results of {told}", str(file.parent), "add --name NAME")
+
+
+def _sets(settings: _Keys) -> list[_Keys]:
+    """The keys of the training data, and those of each model."""
+    return [settings["corpora"]["training"]["sources"][0], *settings["models"].values()]
 
 
 def _folders(settings: _Keys) -> Iterable[str]:
     """Folder of the training clips, that of each model, and its adapters."""
-    yield settings["corpora"]["training"]["sources"][0]["path"]
-    for model in settings["models"].values():
-        yield from (keys["path"] for keys in (model, *model.get("adapters", ())))
+    for own in _sets(settings):
+        yield from (keys["path"] for keys in (own, *own.get("adapters", ())))

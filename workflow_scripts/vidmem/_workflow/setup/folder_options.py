@@ -24,11 +24,33 @@ class Parser(argparse.ArgumentParser):
 class _Last(argparse.Action):
     """Takes the last value of an option as argparse does, and says so: people repeat it as they repeat --generated."""
 
+    hint = "To audit several, put links to them into one folder."
+
     def __call__(self, parser: Any, namespace: argparse.Namespace, values: Any, option_string: str | None = None) -> None:
         if (former := getattr(namespace, self.dest)) not in (None, values):
-            hint = "To audit several, put links to them into one folder." * (self.dest != "model")
+            hint = self.hint * (self.dest != "model")
             print(f"Only the last {option_string} counts, so {former} is left out. {hint}".strip(), file=sys.stderr)
         setattr(namespace, self.dest, values)
+
+
+class _RealSet(_Last):
+    """Stores the GivenSet of the paths after an option."""
+
+    hint = "To audit several, name them all after one option."
+
+    def __call__(self, parser: Any, namespace: argparse.Namespace, values: Any, option_string: str | None = None) -> None:
+        from .given_sets import real_set
+
+        super().__call__(parser, namespace, real_set(values), option_string)
+
+
+class _SampleSets(argparse.Action):
+    """Adds a GivenSet for each model after an option."""
+
+    def __call__(self, parser: Any, namespace: argparse.Namespace, values: Any, option_string: str | None = None) -> None:
+        from .given_sets import sample_sets
+
+        setattr(namespace, self.dest, [*(getattr(namespace, self.dest) or ()), *sample_sets(values)])
 
 
 def _shaped(pattern: str, expected: str, read: Callable[[str], Any] = str) -> Callable[[str], Any]:
@@ -108,20 +130,24 @@ def add_side_levels(parser: argparse._ActionsContainer, sides: Iterable[str]) ->
 def add_options(parser: argparse.ArgumentParser) -> None:
     """Give a parser the options of an audit of folders."""
     data = parser.add_argument_group(
-        "an audit without a configuration (a folder may also be a zip, a tar, an .npz or a .parquet)"
+        "an audit without a configuration (a folder may also be an archive, an array, a .parquet, several files or a pattern)"
     )
     data.add_argument(
         "--training",
-        type=Path,
-        action=_Last,
+        action=_RealSet,
         metavar="FOLDER",
         help="videos and images that the model was trained on, or a list of them",
     )
-    data.add_argument("--generated", type=Path, metavar="FOLDER", action="append", help="its samples; one folder per model")
+    data.add_argument(
+        "--generated",
+        metavar="[NAME=]FOLDER",
+        action=_SampleSets,
+        help="its samples; each folder is a model, and so are all files together",
+    )
     data.add_argument(
         "--model", action=_Last, metavar="FOLDER_OR_REPO", help="a diffusers pipeline that generates the samples here"
     )
-    data.add_argument("--held-out", type=Path, action=_Last, metavar="FOLDER", help="real data that no model saw: the baseline")
+    data.add_argument("--held-out", action=_RealSet, metavar="FOLDER", help="real data that no model saw: the baseline")
     data.add_argument(
         "--first-frames", action=_Last, metavar="FOLDER", help="the images that image-to-video samples start from"
     )

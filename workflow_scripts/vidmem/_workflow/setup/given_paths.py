@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+import os
 from pathlib import Path
 
 from ..._datasets.folders.episode_lists import is_episode_list
 from ..._datasets.folders.tree import is_packed
+from ..._datasets.folders.unread_files import remedy_of
+from ..._datasets.trainers.name_parts import FOOTAGE_SUFFIXES
+from ...errors import VidmemError
 
 LIST_ENDINGS = (".csv", ".tsv", ".jsonl", ".parquet", ".xlsx")
 
@@ -23,3 +27,23 @@ def is_folder(path: Path) -> bool:
 def is_dataset(path: Path) -> bool:
     """Whether a path may be given as training or held-out data."""
     return is_folder(path) or is_list(path) or is_episode_list(path)
+
+
+def is_footage(path: Path) -> bool:
+    """Whether a path is a single image or video."""
+    return path.suffix.lower() in FOOTAGE_SUFFIXES and os.path.isfile(path)
+
+
+def may_hold_items(path: Path) -> bool:
+    """Whether a file has images or videos, be it in a format that is not read."""
+    return is_footage(path) or is_folder(path) or bool(remedy_of(path.name))
+
+
+def no_set_error(path: Path, expected: str = "a folder of videos or images") -> VidmemError:
+    """The error for a path that cannot be read as a set. It says how to convert a known format."""
+    if not os.path.exists(path):
+        why = "matches no file" if "*" in str(path) else "does not exist"
+        return VidmemError(expected, f"{path}, which {why}", os.getcwd())
+    if remedy := remedy_of(path.name):
+        return VidmemError(expected, f"{path}, whose format is not read", os.getcwd(), remedy)
+    return VidmemError(expected, f"{path}, which is a file", os.getcwd(), "docs/reference/folders.md says what is read")

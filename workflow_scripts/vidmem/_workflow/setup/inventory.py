@@ -124,6 +124,7 @@ def folder_lines(title: str, keys: Config, items: Sequence[Item], caption: str, 
     found = some(len(videos), "video") + _duration(videos), some(len(images), "image"), some(captioned, caption)
     first = f" (its first {LISTED_FILES:,} files)" * (len(items) == LISTED_FILES)
     lines = {
+        "only": ", ".join(_first([_path(pattern) for pattern in keys.get("only", ())])),
         "read as": "; ".join([*_guesses(read, videos, caption), *_ranges(read), *_looks(images, Look.of(keys))]),
         "not split": ", ".join(_first([_path(pattern) for pattern in keys.get("unsplit", ())])),
         "left out": ", ".join(_first([_path(pattern) for pattern in keys.get("exclude", ())])),

@@ -16,12 +16,12 @@ from itertools import islice
 from pathlib import Path, PurePosixPath
 from typing import Any
 
-from ..._base.folder_walk import walk_folder
 from ..._config.coverage import is_whole
 from ..._config.schema import Config
 from ..._datasets.folders.episode_lists import is_episode_list
 from ..._datasets.folders.folder import Folder
 from ..._datasets.folders.folder_segments import FolderSegments
+from ..._datasets.folders.named_files import walk_source
 from ..._datasets.folders.tree import is_packed, matcher
 from ..._datasets.items.guesses import Guesses
 from ..._datasets.items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Place, names_image
@@ -76,7 +76,7 @@ class _Side:
             real, skipped = cache(os.path.realpath), len(self.path.parts)
             resolved = {
                 "/".join(path.parts[skipped:]): os.path.realpath(path) if linked else f"{real(path.parent)}/{path.name}"
-                for path, problem, _, _, linked in walk_folder(self.path) if not problem
+                for path, problem, _, _, linked in walk_source(self.keys) if not problem
             }  # fmt: skip
         else:
             resolved = {self.path.name: str(self.root)}
@@ -99,9 +99,9 @@ class _Side:
         path = self.path / name if self.path.name != name or self.path.is_dir() else self.path
         return path.suffix.lower() in FOOTAGE or is_packed(path) or (path == self.path and is_episode_list(path))
 
-    def claim(self, file: str) -> tuple[int, int]:
-        """A file belongs to the innermost folder in which it really lies."""
-        return len(self.root.parts) if Path(file).is_relative_to(self.root) else 0, -self.rank
+    def claim(self, file: str) -> tuple[int, bool, int]:
+        """A file belongs to the innermost folder in which it really lies, and there to a side that names it."""
+        return len(self.root.parts) if Path(file).is_relative_to(self.root) else 0, "only" in self.keys, -self.rank
 
     def shared_with(self, other: _Side) -> set[str]:
         """Names of the files that another side has, too. Lists may cut training and held-out clips of one video."""

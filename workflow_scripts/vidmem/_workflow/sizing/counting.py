@@ -18,6 +18,7 @@ from ..._base.lists.list_files import open_list
 from ..._base.machine.faults import suppress_file_faults
 from ..._config.schema import Config
 from ..._config.sharding import CorpusSize
+from ..._datasets.folders.tree import is_packed
 from ..._datasets.formats.published_layouts import LISTS, list_parts
 from ..._datasets.items.guesses import spread
 from ..._datasets.items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, make_item
@@ -103,6 +104,8 @@ def measure_samples(config: Config, name: str, corpus: CorpusSize) -> CorpusSize
 def _count_prompts(name: str, model: Config, corpus: CorpusSize) -> SourceCount | None:
     """The prompts of a model, or the files of its samples; None if they would have to be opened."""
     if model["kind"] == "files":
+        if "only" in model or (os.path.isfile(model["path"]) and is_packed(model["path"])):
+            return None
         if os.path.isdir(model["path"]):
             return _count_folder({"name": name, "kind": "folder", "split": "member", "path": model["path"]})
         return SourceCount(count_rows([Path(model["path"])]), 0, 0)
@@ -132,7 +135,8 @@ def count_source(source: Config) -> SourceCount:
         source = located(source)
     layout = LAYOUTS[source["kind"]]
     path = Path(source["path"])
-    if source["kind"] in ("folder", "images", "ucf101") and path.is_dir() and (count := _count_folder(source)):
+    is_whole_folder = path.is_dir() and "only" not in source
+    if source["kind"] in ("folder", "images", "ucf101") and is_whole_folder and (count := _count_folder(source)):
         return count
     items = layout.items(source)
     first = list(islice(items, FIRST_ITEMS))
