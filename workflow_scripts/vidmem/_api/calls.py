@@ -29,6 +29,8 @@ from .._config.audit import Audit
 from .._config.completion import over_preset
 from .._config.coverage import why_not_whole
 from .._datasets.arrays.range_words import range_in_words, range_of_item
+from .._datasets.folders.tiff_pages import TIFF_PAGES
+from .._datasets.items.item import UNREAD
 from .._datasets.items.places import parse_part
 from .._datasets.layouts import is_still
 from .._datasets.listing import list_corpus
@@ -41,6 +43,7 @@ from .._pipeline import steps
 from .._pipeline.folder import RunFolder
 from .._pipeline.listed_videos import sample_videos, training_videos
 from .._pipeline.settings import settings_of
+from .._report.coverage import unread_rows
 from .._report.match_rows import matches_table
 from .._report.statement import save_verdict
 from .._weights.fetch import user_weights
@@ -68,7 +71,7 @@ def compare(
 
     Args:
         generated, training: each a file, a folder of frames, a PIL image, a list of frames, an array, or a pipeline's output.
-            An opened animation is a video.
+            An opened animation is a video. Of a TIFF, every page is compared.
             An array or tensor has its channels first or last. Its values are 0 to 255, 0 to 1, or -1 to 1.
         content_threshold, motion_threshold: scores from which a segment is flagged in `matches`.
         fps: rate in Hz of frames that are no video file. Without it, 24 or more frames have 24 Hz, and fewer have 8 Hz.
@@ -90,7 +93,7 @@ def compare(
             keys |= keys_of_side(stated, name)
             source = {"name": name, "kind": "folder", "split": "member", "captions": "none"} | keys
             items = footage_of(source)
-            if (count := len({item.path for item in items})) > 1:
+            if (count := len({item.scene if TIFF_PAGES in item.read_as else item.path for item in items})) > 1:
                 hint = "vidmem.scan and the command vidmem audit take several"
                 raise VidmemError("one image or video", f"{count} in {keys['path']}", name, hint)
             if items and "doubt" in (found := range_of_item(items[0])):
@@ -106,6 +109,8 @@ def compare(
             table = run.clips(clips)
             if not (table["status"] == "ok").any():
                 raise VidmemError("an image or a video", f"{table['status'].iloc[0]}: {table['reason'].iloc[0]}", name)
+            for reason in unread_rows(table)["reason"].unique():
+                print(f"A part of {name} was not compared: {reason.removeprefix(f'{UNREAD}: ')}.", file=sys.stderr)
         return Comparison.of_matches(matches_table(run), settings.describe.computed_by)
 
 

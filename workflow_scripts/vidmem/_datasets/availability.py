@@ -15,11 +15,12 @@ from typing import Any, NamedTuple
 from .._base.file_faults import NO_FILE, file_fault
 from .._base.folder_walk import walk_folder
 from .._base.machine.faults import raise_if_machine_fault
-from .._video.files import LOADING, File, check_readable
+from .._video.files import LOADING, File, check_readable, state_of
 from .._video.reader import lengths_of
 from ..errors import ClipError
 from .folders.folder import NO_FOOTAGE
 from .items.item import DOWNLOADED, HASHES, Item, Place
+from .items.places import PAGE, parse_part
 from .layouts import LAYOUTS
 
 SLACK_S, SLACK_SHARE = 1.0, 0.02  # lists round durations to whole seconds; only some files count the last frame
@@ -48,6 +49,12 @@ def locate_item(item: Item) -> tuple[Place, str, str]:
             item.status,
             f"{NO_FOOTAGE} the endings of pictures and videos" if item.problem.startswith(NO_FOOTAGE) else item.problem,
         )
+    if not item.problem and item.expect and parse_part(item.place.part)[0] == PAGE:
+        check_readable(stack := Path(item.place.file))
+        differs, noticed = _stack_listed_otherwise(stack, item.expect, state_of(stack))
+        if differs:
+            raise ClipError("mismatch", differs)
+        return item.place, "", noticed
     if not item.problem and _has_no_hash(item):
         return item.place, "", ""
     faults = [ClipError(item.status, item.problem)] if item.problem else []
@@ -66,6 +73,12 @@ def locate_item(item: Item) -> tuple[Place, str, str]:
     if item.url and fault.status == "missing" and not item.problem:
         fault = ClipError("gone", f"{fault.reason}, only its address")
     raise ClipError(fault.status, "; ".join(filter(None, (fault.reason, how))))
+
+
+@lru_cache(maxsize=4)
+def _stack_listed_otherwise(path: Path, expect: tuple[tuple[str, str], ...], state: tuple[int, ...]) -> tuple[str, str]:
+    """A list states the hash of a whole TIFF, which is computed once for all its pages."""
+    return listed_otherwise(path, expect)
 
 
 def _has_no_hash(item: Item) -> bool:

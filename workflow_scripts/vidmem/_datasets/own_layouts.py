@@ -19,6 +19,7 @@ from .folders.captions import CAPTION
 from .folders.episode_lists import chosen_items, is_episode_list
 from .folders.folder import Folder
 from .folders.media_tables import LABEL
+from .folders.tiff_pages import as_pages
 from .items.item import (
     HASHES,
     IMAGE_SUFFIXES,
@@ -64,7 +65,8 @@ def list_csv(source: dict) -> Iterator[Item]:
         VidmemError: no such file, no path, or misspelt columns. At the end: all values that do not fit their columns.
     """
     folder = Path(source["path"]).parent
-    return _listed(source, lambda name: (str(resolve_path(name, folder)), ""))
+    files = _listed(source, lambda name: (str(resolve_path(name, folder)), ""))
+    return (page for item in files for page in as_pages(item))
 
 
 def list_games(source: dict) -> Iterator[Item]:

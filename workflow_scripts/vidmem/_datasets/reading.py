@@ -25,13 +25,14 @@ from .._video.images import USUAL, Look
 from .._video.information import frame_information, why_empty
 from .._video.internal_errors import InternalErrors, as_failure, is_internal
 from .._video.reels import Reel
+from .._video.size_limits import TOO_LARGE
 from ..errors import USABLE, ClipError, VidmemError
 from .arrays.listed_stacks import read_stack
 from .arrays.range_words import range_of_item
 from .availability import locate_item
 from .formats.contents import Content, content_at
-from .items.item import Item, Place
-from .items.places import CELL, files_of, parse_part
+from .items.item import UNREAD, Item, Place
+from .items.places import CELL, PAGE, files_of, parse_part
 from .layouts import LAYOUTS, is_still
 
 
@@ -111,12 +112,15 @@ def read_items(items: Sequence[Item], wanted: Wanted) -> list[ClipRecord]:
     Raises:
         MachineError: a fault of the machine, such as full memory, which is no item's.
     """
-    return [_with_noticed(record, item.noticed) for item, record in zip(items, _records(items, wanted))]
+    return [_with_noticed(record, item) for item, record in zip(items, _records(items, wanted))]
 
 
-def _with_noticed(record: ClipRecord, noticed: str) -> ClipRecord:
+def _with_noticed(record: ClipRecord, item: Item) -> ClipRecord:
     """The record with what the listing noticed of its item. Why a clip cannot be read comes first."""
-    told = (noticed, record.reason) if record.status in USABLE else (record.reason, noticed)
+    is_lost = record.status == "undecodable" or record.reason.startswith(TOO_LARGE)
+    if is_lost and parse_part(item.place.part)[0] == PAGE:
+        record = replace(record, reason=f"{UNREAD}: {record.reason}")
+    told = (item.noticed, record.reason) if record.status in USABLE else (record.reason, item.noticed)
     return replace(record, reason="; ".join(filter(None, told)))
 
 

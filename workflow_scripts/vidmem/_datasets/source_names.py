@@ -27,6 +27,8 @@ CONVENTIONS = {
 MAX_RECOGNIZED_SHARE = 0.75
 """Share of the training files above which a recognized source is not used: too little would be left to compare or hold out."""
 LISTED = "the list of the data set"
+STACKS = "the TIFF files of their pages"
+PAGE_NAME = re.compile(r"(.*\.tiff?)#[0-9]+", re.I | re.S)
 TIMES = "an id with times"
 
 
@@ -44,6 +46,12 @@ class File(NamedTuple):
     dataset: str
     recording: str = ""
     is_held_out: bool = False
+
+    @property
+    def path(self) -> str:
+        """Its name, or that of the TIFF of which it is a page."""
+        page = PAGE_NAME.fullmatch(self.name) if self.recording else None
+        return page[1] if page else self.name
 
 
 class Source(NamedTuple):
@@ -94,7 +102,7 @@ def each_source(files: Iterable[File], setting: str, datasets: Sequence[Mapping[
         yield from _stated(_in_column(files, column, datasets), files, f"the column {column}")
     elif setting != SCENES:
         pattern = _compiled(setting)
-        yield from _stated(((file, _matched(pattern, file.name)) for file in files), files, f"the pattern {pattern.pattern}")
+        yield from _stated(((file, _matched(pattern, file.path)) for file in files), files, f"the pattern {pattern.pattern}")
 
 
 def _stated(names: Iterable[tuple[File, str]], files: Iterable[File], found_by: str) -> Iterator[tuple[str, Source]]:
@@ -103,6 +111,8 @@ def _stated(names: Iterable[tuple[File, str]], files: Iterable[File], found_by: 
         if name:
             has_training_source |= not file.is_held_out
             yield file.clip_id, Source(name, found_by)
+        elif file.path != file.name:
+            yield file.clip_id, Source(file.recording, STACKS)
     if not has_training_source and (first := next((file for file in files if not file.is_held_out), None)):
         got = f"no source for {first.name!r}, nor for any other file"
         raise VidmemError(f"sources of the training files by {found_by}", got, WHERE, CHOICES)
@@ -115,14 +125,14 @@ def ways_in_words(found_by: Iterable[str]) -> str:
 
 def _own_name(file: File, datasets: Sequence[Mapping[str, Any]]) -> str:
     """Files of different folders may have one name. Rows that differ only in start_s share theirs."""
-    return file.name if file.dataset == datasets[0]["name"] else f"{file.dataset}: {file.name}"
+    return file.path if file.dataset == datasets[0]["name"] else f"{file.dataset}: {file.path}"
 
 
 def _in_column(files: Iterable[File], column: str, datasets: Sequence[Mapping[str, Any]]) -> Iterator[tuple[File, str]]:
     from .source_column import column_values
 
     for dataset in datasets:
-        own = ((file.name, list(file)) for file in files if file.dataset == dataset["name"])
+        own = ((file.path, list(file)) for file in files if file.dataset == dataset["name"])
         yield from ((File(*fields), value) for fields, value in column_values(own, column, dataset))
 
 
@@ -166,7 +176,7 @@ def _by_convention(file: File) -> Source | None:
     for words, pattern in CONVENTIONS.items():
         if found := pattern.match(file.name.rpartition("/")[2]):
             return Source(found[1], words)
-    return Source(file.recording, LISTED) if file.recording else None
+    return Source(file.recording, LISTED if file.path == file.name else STACKS) if file.recording else None
 
 
 def _by_times(files: Sequence[File]) -> dict[str, Source]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from pathlib import Path
 
 import numpy as np
@@ -12,6 +13,7 @@ from .._base.levels import checked_levels
 from .._video.decode import WORTH, is_picture
 from .._video.reels import open_footage
 from ..errors import ClipError, VidmemError
+from .folders.tiff_pages import as_pages, is_stack
 from .folders.tree import is_packed
 from .formats.contents import content_at
 from .items.item import Item, Place
@@ -32,7 +34,7 @@ def item_of_file(path: Path, levels: str = "auto") -> Item:
     Raises:
         VidmemError: an array or an archive has several, or none that can be read.
     """
-    if not is_packed(path):
+    if is_stack(path) or not is_packed(path):
         return Item("", FILE_SET, "folder", Place(str(path)), split="heldout")
     source = own_source(path, 8, "crop") | {"name": FILE_SET, "kind": "folder", "levels": checked_levels(levels)}
     listed = list(list_source(source))
@@ -45,7 +47,7 @@ def item_of_file(path: Path, levels: str = "auto") -> Item:
 
 
 def file_items(path: Path, corpus: Mapping, levels: str = "auto") -> list[tuple[dict, Item]]:
-    """The windows of a file, each with the rate and the fit at which it is to be read.
+    """The windows or pages of a file, each with the rate and the fit at which it is to be read.
 
     Args:
         path: video or image of the user.
@@ -60,7 +62,9 @@ def file_items(path: Path, corpus: Mapping, levels: str = "auto") -> list[tuple[
     manners = sorted({(source["fps"], source["fit"]) for source in corpus["sources"]})
     is_image = is_still(whole) if whole.place.part else is_picture(path, is_still(whole))
     if is_image:
-        return [({"fps": fps, "fit": fit} | look, _window(whole, place, 1, 1)) for place, (fps, fit) in enumerate(manners[:1])]
+        fps, fit = manners[0]
+        pages = enumerate(as_pages(_window(whole, 0, 1, 1)), 1)
+        return [({"fps": fps, "fit": fit} | look, replace(page, clip_id=f"0-{number:04d}")) for number, page in pages]
     length = _length(whole.place)
     found = []
     for place, (fps, fit) in enumerate(manners):

@@ -30,6 +30,7 @@ from .._datasets.samples.provenance import file_of, may_be_sheet
 from .._decide.results import Results
 from .._metrics.registry import GSSCD
 from .._video.files import POINTER
+from .._video.further_images import FURTHER_IMAGES
 from .._video.images import ALPHA_TRACK, COMPOSITED, SCALED
 from .._video.reels import ANIMATION
 from .._video.size_limits import TOO_LARGE
@@ -41,7 +42,7 @@ from .searched_part import part_key
 ASKED = 1000
 """Most videos of a side whose files are asked for their length, where windows were read. Larger sides give a sample."""
 NOTED = {"animations": ANIMATION, "transparency": COMPOSITED, "levels": SCALED, "pointers": POINTER}
-NOTED |= {"alpha_tracks": ALPHA_TRACK, "size_limits": TOO_LARGE}
+NOTED |= {"alpha_tracks": ALPHA_TRACK, "size_limits": TOO_LARGE, "further_images": FURTHER_IMAGES}
 """Conventions of the decoder -> what the reason of such a clip says."""
 
 
@@ -225,13 +226,18 @@ def _marks(parts: Iterable[pd.DataFrame], entries: Iterable[Mapping[str, Any]]) 
     return sorted(found)
 
 
+def unread_rows(clips: pd.DataFrame) -> pd.DataFrame:
+    """The rows of a clip table whose files may hold images or videos that were not read."""
+    return clips[clips["reason"].str.startswith(UNREAD) | clips["reason"].str.contains(FURTHER_IMAGES, regex=False)]
+
+
 def _unread(parts: Iterable[pd.DataFrame]) -> dict[str, Any]:
     files: list[tuple[str, str]] = []
     n_unread = 0
     n_containers = 0
     n_arrays = 0
     for clips in parts:
-        rows = clips[clips["reason"].str.startswith(UNREAD)]
+        rows = unread_rows(clips)
         n_unread += len(rows)
         for about, why in zip(map(json.loads, rows["provenance"]), rows["reason"]):
             files.append((about.get("file", ""), why))

@@ -18,7 +18,10 @@ from pillow_heif import register_heif_opener
 from .._base.levels import option_text
 from .._base.machine.system import stand_in
 from .files import File
+from .further_images import FURTHER_IMAGES, has_further_images
 from .size_limits import MAX_FRAME_PIXELS, MAX_IMAGE_PIXELS, MAX_PIXELS_OF_FORMAT, check_size, strips
+from .tiff.extraction import first_page, unusual_values
+from .tiff.pages import stack_of
 
 Image.init()
 register_heif_opener()
@@ -77,16 +80,35 @@ def still_of(file: File, look: Look) -> tuple[np.ndarray, list[str]]:
     Raises:
         ClipError: it is too large. A damaged file raises what Pillow raises.
     """
+    stack = stack_of(file)
+    others = [FURTHER_IMAGES] * stack.has_several
     with _without_warning():
+        if stack.pages:
+            file = first_page(file, stack.pages[0])
+            if unusual := unusual_values(file):
+                pixels, done = _of_values(_turned(*unusual), look)
+                return pixels, others + done
         with closing(open_picture(file)) as image:
             check_size(*image.size, MAX_PIXELS_OF_FORMAT.get(image.format or "", MAX_IMAGE_PIXELS))
-            count = getattr(image, "n_frames", 1)
+            count = 1 if image.format == "TIFF" else getattr(image, "n_frames", 1)
             deep = image.mode == "RGB" and image.format in ("PNG", "TIFF") and is_deep(image)
             # Pillow holds a WebP four times, and OpenCV once.
             large = image.format == "WEBP" and count == 1 and image.width * image.height > MAX_FRAME_PIXELS
             found = None if deep or large else _upright(image, look)
         pixels, done = found or _by_opencv(file, look, deep)
-    return pixels, [f"first of {count} frames: read as a still"] * (count > 1) + done
+        if count > 1:
+            with closing(open_picture(file)) as image:
+                others = [f"first of {count} frames: read as a still", *[FURTHER_IMAGES] * has_further_images(image)]
+    return pixels, others + done
+
+
+def _of_values(values: np.ndarray, look: Look) -> tuple[np.ndarray, list[str]]:
+    return (np.ascontiguousarray(values), []) if values.dtype == np.uint8 else scaled(values, look.levels)
+
+
+def _turned(values: np.ndarray, orientation: int) -> np.ndarray:
+    swaps, down, right = TURNS.get(orientation, (0, 1, 1))
+    return (values.transpose(1, 0, 2) if swaps else values)[::down, ::right]
 
 
 def _upright(image: Image.Image, look: Look) -> tuple[np.ndarray, list[str]]:
@@ -100,7 +122,7 @@ def _by_opencv(file: File, look: Look, deep: bool) -> tuple[np.ndarray, list[str
         sideways = image.format == "TIFF" and image.getexif().get(ExifTags.Base.Orientation) in (5, 6, 7, 8)
         if deep:
             image.load()  # it tells of damage. Both libraries turn a TIFF as they load it, and Pillow drops its orientation.
-        swaps, down, right = TURNS.get(image.getexif().get(ExifTags.Base.Orientation, 1), (0, 1, 1))
+        orientation = image.getexif().get(ExifTags.Base.Orientation, 1)
     del image
     flags = cv2.IMREAD_COLOR | cv2.IMREAD_ANYDEPTH | cv2.IMREAD_IGNORE_ORIENTATION if deep else cv2.IMREAD_UNCHANGED
     if sideways:  # imread fails on it
@@ -110,7 +132,7 @@ def _by_opencv(file: File, look: Look, deep: bool) -> tuple[np.ndarray, list[str
     if found is None or (deep and found.dtype != np.uint16):
         with closing(open_picture(file)) as image:
             return _upright(image, look)
-    found = (found.transpose(1, 0, 2) if swaps else found)[::down, ::right]
+    found = _turned(found, orientation)
     if deep:
         return scaled(found[..., ::-1], look.levels)
     colours = found[..., 2::-1]

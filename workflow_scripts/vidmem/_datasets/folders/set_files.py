@@ -19,7 +19,7 @@ from ..._video.files import check_readable
 from ...errors import ClipError
 from ..formats.archives import open_archive, read_member
 from ..items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, Place
-from ..items.places import FRAMES, MEMBER, Runs, files_of, frames_from, parse_part, part_text, runs_of
+from ..items.places import FRAMES, MEMBER, PAGE, Runs, files_of, frames_from, parse_part, part_text, runs_of
 from .caption_lists import PATH_LISTS, PROMPT_LISTS
 from .episode_lists import folder_of
 from .folder import SIDE_FILES
@@ -158,8 +158,8 @@ class SetFiles:
     def _names_of(self, item: Item) -> list[str]:
         kind, *values = parse_part(item.place.part)
         container = self.name_of(item.place.file)
-        if kind == MEMBER:
-            return [f"{container}/{values[0]}"]
+        if kind != FRAMES and (member := _member_of(item)):
+            return [f"{container}/{member}"]
         if kind != FRAMES:
             found = (place.file for place in item.places if os.path.lexists(place.file))
             return [self.add(next(found, item.place.file))]
@@ -201,4 +201,4 @@ class SetFiles:
 def _member_of(item: Item) -> str:
     """The name of an item, or of its first frame, in its archive; '' if it lies in none."""
     kind, *values = parse_part(item.place.part)
-    return values[-1] if kind in (MEMBER, FRAMES) else ""
+    return values[-1] if kind in (MEMBER, FRAMES, PAGE) else ""

@@ -9,6 +9,7 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from ..._compat.part_ids import PartIds
 from ..._video.tiff.pages import TIFF_ENDINGS, Page, Stack, stack_of
 from ...errors import ClipError
 from ..items.guesses import Guesses
@@ -55,13 +56,12 @@ def page_items(whole: Item, stack: Stack) -> Iterator[Item]:
     whole = replace(whole, read_as=(*whole.read_as, TIFF_PAGES))
     member = parse_part(whole.place.part)[-1]
     scene = scene_of({"name": whole.source}, whole.name)
+    ids = PartIds()
     for number, page in enumerate(stack.pages):
         place = Place(whole.place.file, part_text(PAGE, 0, *page, member))
-        clip_id = f"{whole.clip_id}-p{number}" if number else whole.clip_id
-        yield replace(whole, clip_id=clip_id, name=f"{whole.name}#{number}", place=place, scene=scene)
+        yield replace(whole, clip_id=ids.of(whole.clip_id, number), name=f"{whole.name}#{number}", place=place, scene=scene)
     if stack.fault:
-        clip_id = f"{whole.clip_id}-rest" if stack.pages else whole.clip_id
-        yield replace(whole, clip_id=clip_id, problem=f"{UNREAD}: {stack.fault}", status="undecodable")
+        yield replace(whole, clip_id=ids.of(whole.clip_id), problem=f"{UNREAD}: {stack.fault}", status="undecodable")
 
 
 def as_pages(item: Item) -> list[Item]:

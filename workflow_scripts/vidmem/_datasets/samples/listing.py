@@ -21,6 +21,7 @@ from ..._base.lists.list_cells import LEFT_OUT, not_negative, whole_number
 from ..._base.lists.list_faults import Faults, each_made
 from ...errors import VidmemError
 from ..folders.folder import SIDE_FILES
+from ..folders.tiff_pages import as_pages
 from ..folders.tree import is_hidden, is_packed, matcher
 from ..items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, file_state, parse_place, readable
 from ..listing import LISTED_FILES
@@ -214,6 +215,7 @@ def _list_rows(path: Path, exclude: Iterable[str] = ()) -> Iterator[tuple[str, d
     from ..._base.lists.list_files import read_list
 
     excluded = matcher(exclude)
+    later_pages = []
     for line, cells in read_list(path, PATH, (PROMPT, *COLUMNS[2:], "input")):
         if cells["path"] and excluded(cells["path"]):
             continue
@@ -224,7 +226,11 @@ def _list_rows(path: Path, exclude: Iterable[str] = ()) -> Iterator[tuple[str, d
         cells["prompt"] = checked_text(cells["prompt"])[0] or cells["prompt"]  # without a mark, else a prompt has two ids
         item = Item("", "", "folder", parse_place(str(path.parent / cells["path"])), noticed=cells.get("noticed", ""))
         item = replace(item, read_as=(cells["_further"],)) if "_further" in cells else item
-        yield f"{path}, line {line}", cells | {"line": str(line)}, item
+        where = f"{path}, line {line}"
+        first, *others = as_pages(replace(item, name=cells["path"]))
+        yield where, cells | {"line": str(line), "path": first.name}, first
+        later_pages += [(where, cells | {"path": page.name, "sample": ""}, page) for page in others]
+    yield from later_pages  # they take the numbers of samples that the list leaves free
 
 
 def _folder_rows(name: str, model: dict, inputs: Inputs) -> Iterator[tuple[str, dict[str, str], Item]]:

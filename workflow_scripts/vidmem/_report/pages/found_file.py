@@ -17,6 +17,7 @@ from ..._base.levels import checked_levels
 from ..._base.logs import progress
 from ..._calibrate.thresholds import thresholds_of
 from ..._config.audit import Audit
+from ..._datasets.folders.tiff_pages import is_stack
 from ..._datasets.reading import wanted_of
 from ..._datasets.recording import Recording
 from ..._datasets.whole_file import FILE_SET, file_items, item_of_file, read_file
@@ -93,6 +94,9 @@ def _runs_backwards(row: Mapping[str, Any], segments: pd.DataFrame | None) -> bo
 
 def _whole_windows(path: Path, corpus: Mapping, levels: str) -> Iterator[tuple[dict, Recording]]:
     """Windows that cover a file, at each rate and fit of the corpus. The last one ends with the file."""
+    if is_stack(path):
+        yield from _whole_pages(path, corpus, levels)
+        return
     item = item_of_file(path, levels)
     for manner, (fps, fit) in enumerate(sorted({(source["fps"], source["fit"]) for source in corpus["sources"]})):
         wanted = wanted_of(dict(corpus), {"fps": fps, "fit": fit, "levels": checked_levels(levels)})
@@ -106,6 +110,16 @@ def _whole_windows(path: Path, corpus: Mapping, levels: str) -> Iterator[tuple[d
             window = replace(whole, start_s=first / (whole.fps or 1), frames=length)
             about = {"clip_id": f"{manner}-{number:04d}", "set": FILE_SET, "fps": float(whole.fps)}
             yield clip_row({"start_s": window.start_s, "recording": window.stated()}, **about), window
+
+
+def _whole_pages(path: Path, corpus: Mapping, levels: str) -> Iterator[tuple[dict, Recording]]:
+    """Each page of a TIFF as a window."""
+    items = file_items(path, corpus, levels)
+    for (source, item), (row, frames) in zip(items, read_file(path, corpus, items)):
+        if not len(frames):
+            raise VidmemError("a TIFF whose pages can be read", row["reason"], f"{path}{item.name}", "config key clip")
+        page = replace(Recording.of_item(item, wanted_of(dict(corpus), source)), frames=1)
+        yield clip_row({"recording": page.stated()}, clip_id=item.clip_id, set=FILE_SET, fps=0.0), page
 
 
 def _rows_of_set(
