@@ -15,6 +15,8 @@ from ..._video.files import File
 from ..._video.headers import is_animated
 from ..._video.images import open_picture
 from ..._video.reels import Reel
+from ..._video.tiff.extraction import unusual_values
+from ..._video.tiff.pages import stack_of
 
 SOUND = "sound"
 TRANSPARENCY = "transparency"
@@ -41,7 +43,14 @@ def _file_of(video: Recording) -> File | None:
     return None if isinstance(content, Reel | np.ndarray) else content
 
 
+def _is_unusual_tiff(file: File) -> bool:
+    """Whether an image has a type of numbers that Pillow does not open, such as float64."""
+    return bool(stack_of(file).pages) and unusual_values(file) is not None
+
+
 def _of_image(file: File) -> dict[str, bool]:
+    if _is_unusual_tiff(file):
+        return {DEPTH: True}
     with open_picture(file) as image:
         is_deep = image.mode.startswith(("I", "F"))
         is_transparent = image.has_transparency_data and np.asarray(image.convert("RGBA"))[..., 3].min() < 255
@@ -69,7 +78,7 @@ def _is_audible(container: av.container.InputContainer) -> bool:
 def has_palette(video: Recording) -> bool:
     """Whether a recording is stored with a table of colours, as a GIF is. Errors: see traits_of."""
     file = _file_of(video)
-    if file is None:
+    if file is None or _is_unusual_tiff(file):
         return False
     if video.fps and not is_animated(file):
         with open_container(file) as container:
