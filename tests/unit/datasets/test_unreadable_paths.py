@@ -13,6 +13,7 @@ from permissions import ordinary_user
 from vidmem._datasets.items.item import file_state
 from vidmem._datasets.listing import digest_shards, list_source
 from vidmem._video.decode import PICTURE_FORMATS
+from vidmem._video.further_images import FURTHER_IMAGES
 from vidmem.errors import VidmemError
 
 LONG = "n" * 300
@@ -160,4 +161,4 @@ def test_a_picture_of_several_views_is_read(tmp_path):
     first.save(tmp_path / "a.mpo", "MPO", save_all=True, append_images=[second])
     (tmp_path / "a.mpo").rename(tmp_path / "a.jpg")
     (item,) = list_source(source_of("images", tmp_path, captions="none"))
-    assert (read(item).status, read(item).reason) == ("ok", "first of 2 frames: read as a still")
+    assert (read(item).status, read(item).reason) == ("ok", f"first of 2 frames: read as a still; {FURTHER_IMAGES}")

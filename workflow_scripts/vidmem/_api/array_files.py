@@ -30,12 +30,12 @@ def needing_room() -> Iterator[None]:
         raise
 
 
-def save_array(value: Any, path: Path) -> None:
-    """Write an array, a tensor or a data set of HDF5 as a .npy, block by block.
+def save_array(value: Any, path: Path, shape: tuple[int, ...]) -> None:
+    """Write an array, a tensor or a data set of HDF5 as a .npy, block by block. `shape` may add or drop axes of length 1.
 
     np.save would need a whole copy of a tensor, and its error does not say that the disk is full.
     """
-    header = {"descr": npy.dtype_to_descr(dtype_of(value)), "fortran_order": False, "shape": tuple(map(int, value.shape))}
+    header = {"descr": npy.dtype_to_descr(dtype_of(value)), "fortran_order": False, "shape": tuple(map(int, shape))}
     with open(path, "wb") as file:
         npy.write_array_header_1_0(file, header)
         for block in _blocks(value):
@@ -44,7 +44,7 @@ def save_array(value: Any, path: Path) -> None:
 
 def dtype_of(value: Any) -> np.dtype:
     """The type in which the numbers of an array or a tensor are written."""
-    return pixels_in(value[:0]).dtype.newbyteorder("=")
+    return pixels_in(value[:0] if value.ndim else value).dtype.newbyteorder("=")
 
 
 def _blocks(value: Any) -> Iterator[Any]:

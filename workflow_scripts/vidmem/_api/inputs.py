@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import io
 import os
+import shutil
 import sys
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
@@ -15,11 +17,18 @@ from PIL import Image, ImageSequence
 from .._base.identity import slug
 from .._base.machine.faults import raise_if_machine_fault
 from .._base.machine.system import WINDOWS, legal_name, stand_in
+from .._datasets.arrays.containers.stored import StoredArray
+from .._datasets.arrays.layout import SIDE, axes_of, find_layout
+from .._datasets.arrays.other_data import LATENT_CHANNELS
 from .._datasets.folders.tree import is_hidden, is_packed
 from .._datasets.items.item import IMAGE_SUFFIXES
-from .._video.images import is_deep
+from .._video.files import File, open_content
+from .._video.further_images import has_further_images
+from .._video.images import is_deep, open_picture
+from .._video.tiff.pages import stack_of
 from .._workflow.setup.given_paths import is_dataset
 from ..errors import VidmemError
+from .array_files import dtype_of, needing_room, save_array
 from .python_objects import is_array, is_collection, is_path, items_in, pixels_in, samples_in
 
 FORMS = "a path, an array, a PIL image, a list of frames, or the output of a diffusers pipeline"
@@ -27,23 +36,16 @@ APART = {"include": ["*"], "sequences": "never", "repeats": False}
 """Keys of a folder that was filled here. Each of its files is an item, whatever its name is."""
 ANIMATED = {"GIF": ".gif", "PNG": ".png", "WEBP": ".webp", "AVIF": ".avif"}
 """Format of Pillow whose frames are a video -> ending of its files. The pages of a TIFF are none."""
-LATENT_CHANNELS = {4, 8, 12, 16, 32, 48, 128}
-"""Numbers of channels that the autoencoders of diffusion models have."""
 
 
-def _check_pixels(pixels: np.ndarray, shape: tuple[int, ...], where: str) -> None:
-    """Raise VidmemError if a batch of this shape, with the type of `pixels`, holds no images or videos."""
-    from .._datasets.arrays.layout import SIDE, axes_of
-
-    if len(shape) in (4, 5) and axes_of(shape, pixels.dtype):
-        return
-    sides = pixels.shape
-    if pixels.dtype.kind == "f" and LATENT_CHANNELS & {*sides[-4:-2]} and sides[-1] > 4 and sides[-3] != 3:
+def _no_pixels(shape: tuple[int, ...], dtype: np.dtype, where: str) -> VidmemError:
+    """The error for an array that holds no images or videos."""
+    if dtype.kind == "f" and {*shape[-4:-2]}.intersection(LATENT_CHANNELS) and shape[-1] > 4 and shape[-3] != 3:
         hint = "decode latents first"
     else:
-        hint = "vidmem.scan takes batches" if len(shape) == 6 else ""
+        hint = "vidmem.scan takes batches" if axes_of(shape, dtype) else ""
     expected = f"an image or a video of at least {SIDE} pixels a side, with its channels first or last"
-    raise VidmemError(expected, f"an array of shape {sides} and type {pixels.dtype}", where, hint)
+    return VidmemError(expected, f"an array of shape {shape} and type {dtype}", where, hint)
 
 
 def _is_animated(image: Image.Image) -> bool:
@@ -56,25 +58,56 @@ def _is_animated(image: Image.Image) -> bool:
             return getattr(opened, "is_animated", False)
 
 
-def _file_behind(image: Image.Image, where: str) -> tuple[bytes, str] | None:
-    """Content and ending of the file of an opened image, if the image shows only a part of it: one frame, or 8 of 16 bits."""
-    file, name = getattr(image, "fp", None), getattr(image, "filename", "")
-    moves = image.format in ANIMATED and _is_animated(image)
-    if moves and image.tell():
-        print(f"{where} is frame {image.tell()} of an animation. To compare all of it, call seek(0).", file=sys.stderr)
+def _has_further(image: Image.Image) -> bool:
+    """Whether an image is the first of several in a file that is no animation."""
+    if image.format not in ("TIFF", "MPO", "HEIF") or image.tell():
+        return False
+    if (file := _file_of(image)) is None:
+        return image.format != "MPO" and _is_animated(image)
+    if image.format == "TIFF":
+        return stack_of(file).has_several
+    with open_picture(file) as opened:
+        return _is_animated(opened) and has_further_images(opened)
+
+
+def _own_tiff(image: Image.Image) -> tuple[bytes, str] | None:
+    """A grey page of more than 8 bits as a file. An array would be scaled with its set, and so differ from its stack."""
+    if image.format != "TIFF" or not image.mode.startswith(("I", "F")):
         return None
-    if not moves and not (image.format in ("PNG", "TIFF") and image.mode == "RGB" and is_deep(image)):
+    Image.fromarray(pixels_in(image)).save(content := io.BytesIO(), "TIFF")
+    return content.getvalue(), ".tif"
+
+
+def _file_of(image: Image.Image) -> File | None:
+    """The file from which an image was opened; None if it is closed and has no path."""
+    if (name := getattr(image, "filename", "")) and os.path.isfile(name):
+        return Path(os.path.abspath(os.fsdecode(name)))
+    file: Any = getattr(image, "fp", None) or getattr(image, "_fp", None)
+    if not hasattr(type(file), "read") or getattr(file, "closed", False):
         return None
-    ending = ANIMATED.get(str(image.format), ".tif")
-    if name and os.path.isfile(name):
-        return Path(os.fsdecode(name)).read_bytes(), ending
-    if (file := file or getattr(image, "_fp", None)) is None or getattr(file, "closed", False):
-        raise VidmemError("an image whose file can be read", "a closed one", where, "give its path")
     place = file.tell()
     file.seek(0)
     content = file.read()
     file.seek(place)
-    return content, ending
+    return content
+
+
+def _file_behind(image: Image.Image, where: str) -> tuple[File, str] | None:
+    """The file and the ending of an opened image, if the image shows only a part of it: a frame, a page, or 8 bits."""
+    moves = image.format in ANIMATED and _is_animated(image)
+    if image.format == "TIFF" and image.tell():
+        print(f"{where} is page {image.tell()} of a TIFF. To compare all pages, call seek(0).", file=sys.stderr)
+        return _own_tiff(image)
+    if moves and image.tell():
+        print(f"{where} is frame {image.tell()} of an animation. To compare all of it, call seek(0).", file=sys.stderr)
+        return None
+    is_whole = not moves and not (image.format in ("PNG", "TIFF") and image.mode == "RGB" and is_deep(image))
+    if is_whole and not _has_further(image):
+        return _own_tiff(image)
+    ending = (ANIMATED | {"MPO": ".jpg", "HEIF": ".heic"}).get(str(image.format), ".tif")
+    if (file := _file_of(image)) is None:
+        raise VidmemError("an image whose file can be read", "a closed one", where, "give its path")
+    return file, ending
 
 
 def _save(value: Any, stem: Path, where: str) -> None:
@@ -91,18 +124,34 @@ def _save(value: Any, stem: Path, where: str) -> None:
         raise VidmemError("an image whose file is open", "one that was closed before it was read", where, "give its path")
     try:
         if isinstance(value, Image.Image) and (file := _file_behind(value, where)):
-            stem.with_name(stem.name + file[1]).write_bytes(file[0])
+            with needing_room(), open_content(file[0]) as content, open(f"{stem}{file[1]}", "wb") as copy:
+                shutil.copyfileobj(content, copy)
             return
-        pixels = pixels_in(value)
+        pixels = value if is_array(value) else pixels_in(value)
     except (ValueError, TypeError, OSError) as error:
         raise_if_machine_fault(error)
         hint = "frames must have one size" * ("same shape" in str(error))
         raise VidmemError(FORMS, f"{type(value).__name__}: {error}", where, hint) from error
-    pixels = pixels[..., None] if pixels.ndim == 2 else pixels
-    if pixels.ndim == 5 and len(pixels) == 1:
-        pixels = pixels[0]
-    _check_pixels(pixels, (1, *pixels.shape), where)
-    np.save(stem.with_name(f"{stem.name}.npy"), pixels[None])
+    shape = tuple(pixels.shape)
+    shape = (*shape, 1) if len(shape) == 2 else shape[1:] if len(shape) == 5 and shape[0] == 1 else shape
+    if len(shape) not in (3, 4) or not axes_of((1, *shape), dtype_of(pixels)):
+        raise _no_pixels(shape, dtype_of(pixels), where)
+    save_array(pixels, stem.with_name(f"{stem.name}.npy"), (1, *shape))
+
+
+def _batch(value: Any, folder: Path) -> dict[str, Any]:
+    """Keys of a source that is one array. Its layout is that of the same array in a file."""
+    shape = tuple(value.shape)
+    dtype = dtype_of(value)
+    folder.mkdir()
+    save_array(value, path := folder / f"{folder.name}.npy", shape)
+    layout = all(shape) and find_layout(StoredArray(shape, dtype, lambda: np.load(path, mmap_mode="r")), "auto")
+    if layout and layout.axes not in ("HW", "HWC", "CHW"):
+        return {"path": str(folder)}
+    if len(shape) > 3:
+        raise _no_pixels(shape, dtype, folder.name)
+    shutil.rmtree(folder)
+    return one_item(value, folder)
 
 
 def _existing(value: str | os.PathLike, where: str) -> Path:
@@ -150,6 +199,7 @@ def _link(paths: Sequence[Path], folder: Path) -> dict[str, Any]:
     return {"path": str(folder)} | ({} if folders else APART)
 
 
+@needing_room()
 def one_item(value: Any, folder: Path) -> dict[str, Any]:
     """Keys of a source that has one image or video. `folder` is new, and has the name of the argument.
 
@@ -173,21 +223,17 @@ def real_items(value: Any, folder: Path) -> dict[str, Any]:
     return {"path": os.path.abspath(value)} if is_path(value) and is_dataset(Path(value)) else many_items(value, folder)
 
 
+@needing_room()
 def many_items(value: Any, folder: Path) -> dict[str, Any]:
     """Keys of a source that has some images or videos; see one_item. The keys of a mapping name its items.
 
-    An array is a batch along its first axis. One of four axes is a single video if its images continue each other.
+    An array is read as it would be in a file. So a batch of images that continue each other is a single video.
     """
     if is_path(value):
         return {"path": os.path.abspath(value)} if os.path.isdir(value) or is_packed(value) else one_item(value, folder)
     batch = samples_in(value)
     if batch is None and not is_collection(value):
-        if not is_array(value) or value.ndim not in (4, 5):
-            return one_item(value, folder)
-        folder.mkdir()
-        _check_pixels(pixels := pixels_in(value), pixels.shape, folder.name)
-        np.save(folder / f"{folder.name}.npy", pixels)
-        return {"path": str(folder)}
+        return _batch(value, folder) if is_array(value) else one_item(value, folder)
     folder.mkdir()
     paths, collection = [], value if batch is None else [*batch]
     if isinstance(collection, Mapping) and len({*map(str, collection)}) < len(collection):

@@ -35,6 +35,7 @@ UNKNOWN_UNTIL |= dict.fromkeys(("embedded_images", "event_files", "named_inputs"
 UNKNOWN_UNTIL["value_range"] = (0, 5, 0)
 UNKNOWN_UNTIL |= dict.fromkeys(("array_formats", "unread_arrays"), (0, 5, 0))
 UNKNOWN_UNTIL |= dict.fromkeys(("named_arrays", "test_arrays"), (0, 5, 0))
+UNKNOWN_UNTIL |= dict.fromkeys(("further_images", "tiff_pages"), (0, 5, 0))
 """Convention -> the last version that did not know it."""
 NOW_READ = re.compile("a table with files in it|a pickle or a dump|an array (of|inside)")
 """Parts of the reasons that releases gave the Parquet files and arrays of a folder which they could not read."""
@@ -150,7 +151,8 @@ def without_new_doubts(model: Mapping[str, Any], before: Mapping[str, Any]) -> M
         if not knew_containers:
             ignored[side] += own.get("n_unread_containers", 0)
             own.pop("unsplit_sheets", None)
-        if ignored[side] == own.get("n_unread"):
+        in_part = own.get("n_read_in_part", 0) if _was_unknown("further_images", side, before) else 0
+        if ignored[side] + in_part == own.get("n_unread"):
             del own["unread"]
     return {
         **model,

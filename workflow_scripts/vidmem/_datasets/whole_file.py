@@ -12,8 +12,9 @@ import numpy as np
 from .._base.levels import checked_levels
 from .._video.decode import WORTH, is_picture
 from .._video.reels import open_footage
+from .._video.tiff.pages import is_stack
 from ..errors import ClipError, VidmemError
-from .folders.tiff_pages import as_pages, is_stack
+from .folders.tiff_pages import as_pages
 from .folders.tree import is_packed
 from .formats.contents import content_at
 from .items.item import Item, Place

@@ -21,6 +21,7 @@ from .._config.first_pass import has_first_pass, stored_estimator, stored_preset
 from .._datasets.folders.embedding_files import EMBEDDED_IMAGES
 from .._datasets.folders.logged_samples import EVENT_FILES
 from .._datasets.folders.set_files import has_own_files
+from .._datasets.folders.tiff_pages import TIFF_PAGES
 from .._datasets.items.item import UNREAD, UNREAD_ARRAYS, Item
 from .._datasets.listing import find_items
 from .._datasets.reading import Wanted
@@ -236,14 +237,17 @@ def _unread(parts: Iterable[pd.DataFrame]) -> dict[str, Any]:
     n_unread = 0
     n_containers = 0
     n_arrays = 0
+    n_in_part = 0
     for clips in parts:
         rows = unread_rows(clips)
         n_unread += len(rows)
         for about, why in zip(map(json.loads, rows["provenance"]), rows["reason"]):
-            files.append((about.get("file", ""), why))
+            files.append((about.get("file", ""), why if why.startswith(UNREAD) else FURTHER_IMAGES))
             n_containers += not {EMBEDDED_IMAGES, EVENT_FILES}.isdisjoint(about.get("read_as", ()))
-            n_arrays += UNREAD_ARRAYS in about.get("read_as", ())
+            n_arrays += not {UNREAD_ARRAYS, TIFF_PAGES}.isdisjoint(about.get("read_as", ()))
+            n_in_part += not why.startswith(UNREAD)
         files = sorted(files)[:NAMED]
     named = [{"file": file, "reason": why.removeprefix(f"{UNREAD}: ")} for file, why in files]
     counts = {"n_unread": n_unread, "n_unread_containers": n_containers, "n_unread_arrays": n_arrays}
+    counts |= {"n_read_in_part": n_in_part} if n_in_part else {}
     return counts | {"unread": named} if files else {}

@@ -6,7 +6,7 @@ from PIL import Image
 
 from .._base.machine.faults import suppress_file_faults
 
-FURTHER_IMAGES = "it has further images after its first: save each as a file"
+FURTHER_IMAGES = "only the first of its images is compared: save each as a file"
 """Part of the reason of such a clip. It forbids the answer "no evidence"."""
 MP_ENTRIES = 0xB002
 """The field of a multi-picture JPEG that lists its images."""

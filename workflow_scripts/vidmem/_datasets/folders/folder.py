@@ -59,6 +59,7 @@ from .sequences import (
     rate_of,
     taken_apart,
 )
+from .tiff_pages import page_items, stacks_among
 from .tree import HIDDEN, MASK, Tree, is_archive
 from .unread_files import may_hold_footage, why_unknown, why_unread
 
@@ -139,6 +140,7 @@ class Folder:
         with Guesses("folder", self.tree.root / Path(source["path"]).name) as guesses:
             self._masks = masks_among(self.tree, visible, guesses)
             self._footage = [path for path in visible if path not in self._masks]
+            self._stacks = stacks_among(self.tree, self._footage, guesses)
             self.videos = {frames.paths[0]: frames for frames in self._videos(guesses)}
             self._arrays = ArrayFiles(source | {"sequences": self.sequences}, self.tree, self._others, self._stems, guesses)
             self._tables = MediaTables(
@@ -192,6 +194,8 @@ class Folder:
                 yield made[entry.path]
             elif entry.path in self._arrays.paths:
                 yield from self._arrays.items(entry.path, captions.get(entry.path, Caption()), partial(self._item, entry.path))
+            elif entry.path in self._stacks:
+                yield from page_items(self._of_file(entry), self._stacks[entry.path])
             elif entry.path in self._logged.paths:
                 yield from self._logged.items(entry.path, self._saved_inputs)
             elif entry.path in self._tables.paths:
@@ -292,7 +296,7 @@ class Folder:
             apart = paths[0].parent in self._repeats or 2 * sum(map(self.captions.has_own, paths)) > len(paths)
             if not forced and (apart or not 0 < step <= LARGEST_STEP or OF_TRAINING.search(_numbered(paths[0])[0][0])):
                 continue
-            if not forced and self._are_samples_of_trainer(paths):
+            if not self._stacks.keys().isdisjoint(paths) or (not forced and self._are_samples_of_trainer(paths)):
                 continue
             places = [self.tree.place(path) for path in paths]
             question, files = f"frames {forced} {places[0].part} {len(paths)}", dict.fromkeys(place.file for place in places)

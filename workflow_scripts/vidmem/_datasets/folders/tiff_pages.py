@@ -7,7 +7,6 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from ..._compat.part_ids import PartIds
 from ..._video.tiff.pages import TIFF_ENDINGS, Page, Stack, stack_of
@@ -15,17 +14,10 @@ from ...errors import ClipError
 from ..items.guesses import Guesses
 from ..items.item import UNREAD, Item, Place, scene_of
 from ..items.places import PAGE, parse_part, part_text
-
-if TYPE_CHECKING:
-    from .tree import Tree
+from .tree import Tree
 
 TIFF_PAGES = "tiff_pages"
 """Mark in Item.read_as of a page, and of the item that stands for the unread rest of a stack."""
-
-
-def is_stack(path: Path) -> bool:
-    """Whether a file is a TIFF by its name, and has several pages."""
-    return path.suffix.lower() in TIFF_ENDINGS and stack_of(path).has_several
 
 
 def stacks_among(tree: Tree, paths: Iterable[Path], guesses: Guesses) -> dict[Path, Stack]:

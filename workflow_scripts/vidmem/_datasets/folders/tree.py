@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any
 from ..._base.folder_walk import ATTRIBUTES, Entry
 from ..._base.machine.faults import suppress_file_faults
 from ..._video.files import File, check_file, open_content
+from ..._video.tiff.pages import is_stack
 from ...errors import ClipError, VidmemError
 from ..arrays.containers.signatures import START_BYTES, may_be_container
 from ..formats.cells import holds_media
@@ -49,9 +50,9 @@ def is_archive(name: str) -> bool:
 
 
 def is_packed(path: Path | str) -> bool:
-    """Whether a file holds many samples: an archive, an array, an event file or a Parquet file. It may stand for a folder."""
+    """Whether a file may stand for a folder: an archive, an array, an event file, a Parquet file or a TIFF stack."""
     path = Path(path)
-    if is_archive(path.name) or path.suffix.lower() in ARRAYS or is_event_file(path) or holds_media(path):
+    if is_archive(path.name) or path.suffix.lower() in ARRAYS or is_event_file(path) or holds_media(path) or is_stack(path):
         return True
     return not rules_out_arrays(path.name) and may_be_container(path.name, _start_of(path))
 

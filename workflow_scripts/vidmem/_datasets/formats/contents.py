@@ -10,13 +10,28 @@ import numpy as np
 
 from ..._base.machine.faults import raise_if_machine_fault
 from ..._video.decode import Painter, is_picture, read_image
-from ..._video.files import File, check_file, open_content, state_of
+from ..._video.files import LOADING, File, check_file, open_content, state_of
 from ..._video.images import USUAL, Look
 from ..._video.reels import Reel, digest_of, open_footage
+from ..._video.tiff.extraction import page_file
+from ..._video.tiff.pages import Page
 from ...errors import ClipError
 from ..items.guesses import spread
 from ..items.item import Place, names_image
-from ..items.places import ARRAY, CELL, CELL_FRAMES, EVENT, FRAMES, MEMBER, Runs, files_of, frames_from, parse_part, runs_of
+from ..items.places import (
+    ARRAY,
+    CELL,
+    CELL_FRAMES,
+    EVENT,
+    FRAMES,
+    MEMBER,
+    PAGE,
+    Runs,
+    files_of,
+    frames_from,
+    parse_part,
+    runs_of,
+)
 from .cells import cell_bytes
 from .event_files import image_bytes
 
@@ -33,6 +48,8 @@ def content_at(place: Place, look: Look = USUAL) -> Content:
         from .archives import read_member
 
         return read_member(path, values[0])
+    if kind == PAGE:
+        return _of_page(path, *values[1:])
     if kind == EVENT:
         return image_bytes(path, *values[1:])
     if kind == CELL:
@@ -42,6 +59,21 @@ def content_at(place: Place, look: Look = USUAL) -> Content:
     if kind == FRAMES:
         return _frames(place, look, *values)
     return _of_array(path, look, *values) if kind == ARRAY else path
+
+
+def _of_page(path: Path, offset: int, plane: int, member: str) -> bytes:
+    check_file(path)
+    with LOADING:
+        file = _stack_in(path, member, state_of(path)) if member else path
+    return page_file(file, Page(offset, plane))
+
+
+@lru_cache(maxsize=2)
+def _stack_in(archive: Path, member: str, state: tuple[int, ...]) -> bytes:
+    """A member is unpacked once for all its pages."""
+    from .archives import read_member
+
+    return read_member(archive, member)
 
 
 @lru_cache(maxsize=4)

@@ -23,6 +23,7 @@ from ..._datasets.folders.folder import REPEATED
 from ..._datasets.folders.namesakes import is_tar
 from ..._datasets.folders.roles import ending_of, folders_above
 from ..._datasets.folders.set_files import is_footage
+from ..._datasets.folders.tiff_pages import TIFF_PAGES
 from ..._datasets.formats.archives import read_member
 from ..._datasets.formats.contents import content_at
 from ..._datasets.items.item import VIDEO_SUFFIXES, Item
@@ -178,7 +179,10 @@ class Sides:
         check_readable(file)
         items = [self._files.items[clip_id] for clip_id in self._files.footage.get(name, ())]
         own = [item for item in items if item.clip_id in self._clip_ids[side]]
-        if name in self._examples.lists or self._files.places[name].part:
+        if 0 < len(own) < len(items) and TIFF_PAGES in own[0].read_as:  # the whole stack would leak to the other side
+            for item in own:
+                self._place_pixels(folder, item, side)
+        elif name in self._examples.lists or self._files.places[name].part:
             folder.write(goal, self._content(name, side))
         elif name in self._examples.rows and own:
             self._place_rows(folder, name, side)
@@ -253,7 +257,7 @@ class Sides:
             raise ClipError("undecodable", f"a damaged table: {str(error)[:80]}") from error
 
     def _place_pixels(self, folder: SplitFolder, item: Item, side: str) -> None:
-        """An item of a stack becomes PNG files. Its caption has no other place than a text beside them."""
+        """An item of an array becomes PNG files, and a page a TIFF. Its caption has no other place than a text beside them."""
         content = content_at(item.place)
         stem = f"{side}/{self._unpacked_name(item.name, '')}"
         if isinstance(content, Reel):
@@ -261,6 +265,8 @@ class Sides:
                 folder.write(f"{stem}/{number:06d}.png", _png(content.frame(number)[0]))
         elif isinstance(content, np.ndarray):
             folder.write(f"{stem}.png", _png(content[0]))
+        elif isinstance(content, bytes) and not item.problem:
+            folder.write(f"{stem}.tif", content)
         if item.caption:
             folder.write(f"{stem}.txt", f"{item.caption}\n".encode())
 

@@ -17,7 +17,6 @@ from ..._base.levels import checked_levels
 from ..._base.logs import progress
 from ..._calibrate.thresholds import thresholds_of
 from ..._config.audit import Audit
-from ..._datasets.folders.tiff_pages import is_stack
 from ..._datasets.reading import wanted_of
 from ..._datasets.recording import Recording
 from ..._datasets.whole_file import FILE_SET, file_items, item_of_file, read_file
@@ -32,6 +31,7 @@ from ..._pipeline.verify import verify
 from ..._search.file_search import FileSearch, searched_set
 from ..._sources.table import versions_in
 from ..._verify.grades import TEMPLATE, template_words
+from ..._video.tiff.pages import is_stack
 from ...errors import ClipError, VidmemError
 from ..exhibits.run import Run
 from .found_clips import found_rows, rows_to_show, searched_sets

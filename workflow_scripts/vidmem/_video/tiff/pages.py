@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterator
+from pathlib import Path
 from typing import NamedTuple
 
 from ..._base.machine.faults import suppress_file_faults
@@ -46,6 +47,11 @@ def stack_of(file: File) -> Stack:
         with suppress_file_faults(OSError, ClipError), open_content(file) as stream:
             return _listed(Tiff(stream))
     return Stack([])
+
+
+def is_stack(path: Path) -> bool:
+    """Whether a file is a TIFF by its name, and has several pages."""
+    return path.suffix.lower() in TIFF_ENDINGS and stack_of(path).has_several
 
 
 def _listed(tiff: Tiff) -> Stack:

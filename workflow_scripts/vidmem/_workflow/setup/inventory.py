@@ -20,6 +20,7 @@ from ..._datasets.folders.lerobot import EPISODES, LEFTOVER, UNKNOWN_EPISODES
 from ..._datasets.folders.logged_samples import EVENT_FILES
 from ..._datasets.folders.media_tables import MASK_COLUMNS, TABLES, TEST_TABLES
 from ..._datasets.folders.sequences import FEW_IMAGES, PHOTOGRAPHS
+from ..._datasets.folders.tiff_pages import TIFF_PAGES
 from ..._datasets.folders.tree import HIDDEN, MASK, is_hidden
 from ..._datasets.formats.contents import content_at
 from ..._datasets.items.guesses import spread
@@ -222,6 +223,8 @@ def _parts_of_files(marked: defaultdict[str, list[Item]]) -> Iterator[str]:
     def examples(items: Sequence[Item], noun: str) -> str:
         return some(len({item.example for item in items}), noun)
 
+    if pages := marked[TIFF_PAGES]:
+        yield f"{some(len(pages), 'page')} of {some(len({item.name.rpartition('#')[0] for item in pages}), 'TIFF stack')}"
     if logged := marked[EVENT_FILES]:
         yield f"{some(len(logged), 'sample')} in {files(logged, 'event file')}"
     if rows := marked[TABLES]:
