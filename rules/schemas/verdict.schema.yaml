@@ -369,6 +369,7 @@ $defs:
       n_unread: {type: integer, description: Unread files that may hold images or videos. They prevent the answer no evidence.}
       n_unread_containers: {type: integer, description: "Those that are event files, documents or databases."}
       n_unread_arrays: {type: integer, description: "Those that are arrays, further pages, or files of an unknown format."}
+      n_read_in_part: {type: integer, description: "Those of which only the first image was compared."}
       unsplit_sheets:
         description: Samples that seem to be sheets of several samples and were compared as one, and the first of them.
         type: object

@@ -77,6 +77,17 @@ def test_the_gate_names_a_doubt_that_a_release_could_not_have(audited):
     assert "sheet.png" in rows[0]["note"]
 
 
+def test_the_gate_names_further_images_that_a_release_passed_over(audited):
+    now, released = (json.loads(json.dumps(audited[2])) for _ in range(2))
+    released["provenance"]["vidmem"] = "0.5.0"
+    model = now["models"]["sample"]
+    model["content"]["answer"] = "inconclusive"
+    model["read_as"]["training"].append("further_images")
+    model["coverage"]["training"]["n_read_in_part"] = 1
+    model["training"]["n_clips"] -= 1  # its first image is compared
+    assert [next(check_complete(now, before))["passes"] for before in (released, now)] == [True, False]
+
+
 def test_the_gate_compares_with_a_verdict_that_read_the_folders_otherwise(audited):
     now, old = (json.loads(json.dumps(audited[2])) for _ in range(2))
     model = old["models"]["sample"]
