@@ -198,7 +198,7 @@ class Tree:
         if entry.problem or not is_archive(path.name) or path.name.startswith(ATTRIBUTES) or self.is_hidden(path):
             return [entry]
         try:
-            members, damage = self._archive(path)
+            members, _, damage = self._archive(path)
         except ClipError as error:
             return [Entry(path, f"{UNREAD}: {error.reason}", error.status)]
         rest = [Entry(path, f"{UNREAD}: {damage}", "undecodable")] if damage else []
