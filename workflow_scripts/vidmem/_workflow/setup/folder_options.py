@@ -66,7 +66,7 @@ def _levels(text: str) -> Any:
     try:
         return checked_levels(text)
     except VidmemError as error:  # argparse would drop its words
-        raise argparse.ArgumentTypeError(f"{str(error).splitlines()[0].replace('Expected', 'expected')}, got {text}") from error
+        raise argparse.ArgumentTypeError(f"expected {error.expected}, got {text}") from error
 
 
 LEVELS: dict[str, Any] = {"type": _levels, "metavar": "LOW,HIGH"}
