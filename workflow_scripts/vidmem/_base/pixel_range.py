@@ -89,14 +89,16 @@ def usual_range(extent: Extent) -> Span | None:
     >>> usual_range(Extent(-0.3, 0.02, 0.5, 0.98, 1.0)), usual_range(Extent(-2.1, -1.9, 0.0, 2.2, 2.6))
     ((0, 1), None)
     """
-    if fits(extent, UNIT):
+    overshoots_both_ends = extent.high > 1.05 and abs(extent.low + extent.high - 1) < 0.3 and extent.median < 0.7
+    if fits(extent, UNIT, 2 * OVERSHOOT if overshoots_both_ends else OVERSHOOT):
         return UNIT
     if 0.5 in (max(-extent.least, extent.most), max(-extent.low, extent.high)):
         return CENTRED
     if fits(extent, SIGNED):
         return SIGNED
     is_bright = extent.high > DARKEST_BYTES and extent.low > -extent.high / 2
-    return BYTES if is_bright and fits(extent, BYTES) else None
+    has_bright_points = extent.least >= 0 and DARKEST_BYTES < extent.most <= 255
+    return BYTES if (is_bright or has_bright_points) and fits(extent, BYTES, 2 * OVERSHOOT) else None
 
 
 def usual_range_of(images: Iterable[np.ndarray]) -> Span | None:

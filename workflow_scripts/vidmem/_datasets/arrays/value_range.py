@@ -1,12 +1,9 @@
-"""Decide which values of arrays are black and white, once for a whole set, and convert frames to bytes.
-
-Arrays of one kind of number share one range. An array leaves that group only if its values prove another range.
-"""
+"""Decide which values of arrays are black and white, once for a whole set, and convert frames to bytes."""
 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
 import numpy as np
@@ -14,7 +11,6 @@ import numpy as np
 from ..._base.pixel_range import (
     BYTES,
     DARKEST_BYTES,
-    FEWEST_IMAGES,
     OVERSHOOT,
     SIGNED,
     UNIT,
@@ -23,13 +19,13 @@ from ..._base.pixel_range import (
     extent_of_image,
     extent_of_set,
     fits,
-    usual_range,
 )
 from ..._video.images import FULL, SCALED, SMALL, Look, on_background, scaled
 from ..._video.information import why_empty
 from ..._video.size_limits import strips
 from ...errors import ClipError
 from ..items.item import UNREAD
+from .range_groups import ArrayValues, groups_of, guess_range, joint_extent
 from .range_words import DOUBT
 
 Level = float | list[float]
@@ -57,17 +53,6 @@ class ValueRange(NamedTuple):
     read_as: tuple[str, ...] = ()
 
 
-class _Array(NamedTuple):
-    """An array of a set: its place in the set, its frames in all, and the extents of those that were looked at."""
-
-    number: int
-    kind: str
-    channels: int
-    n_frames: int
-    frames: list[Extent]
-    extent: Extent
-
-
 def summarize(frames: Iterable[np.ndarray]) -> dict[str, Any]:
     """What `ranges_of` needs of some frames [H, W, C] of one array, as a value of JSON."""
     summary: dict[str, Any] = {"kind": "float", "channels": 1, "frames": []}
@@ -88,103 +73,59 @@ def ranges_of(summaries: Sequence[Mapping[str, Any]], counts: Sequence[int], sou
         source: its key `levels` may state the range.
     """
     ranges = [ValueRange(*UNIT, problem="an array whose values are all NaN or infinite")] * len(summaries)
-    kinds = defaultdict[str, list[_Array]](list)
+    kinds = defaultdict[str, list[ArrayValues]](list)
     for number, (summary, count) in enumerate(zip(summaries, counts, strict=True)):
         if frames := [Extent(*frame) for frame in summary["frames"]]:
-            array = _Array(number, summary["kind"], summary["channels"], count, frames, extent_of_set(frames))
+            array = ArrayValues(number, summary["kind"], summary["channels"], count, frames, extent_of_set(frames))
             kinds[array.kind].append(array)
     for arrays in kinds.values():
-        for group in _groups(arrays):
+        for group in groups_of(arrays):
             decided = _decide(group, source.get("levels", "auto"))
             for array in group:
                 ranges[array.number] = _for_array(decided, array)
     return ranges
 
 
-def _extent(arrays: Sequence[_Array]) -> Extent:
-    weights = [array.n_frames / len(array.frames) for array in arrays for _ in array.frames]
-    return extent_of_set([frame for array in arrays for frame in array.frames], weights)
-
-
-def _guess(kind: str, extent: Extent) -> Span | None:
-    """The range that the type and the values show; None if they show none."""
-    if kind == "float":
-        return usual_range(extent)
-    if kind == "bool" or (extent.least, extent.most) == UNIT:
-        return UNIT
-    if (extent.least, extent.most) == SIGNED:
-        return SIGNED
-    if kind == "int8" and extent.least < 0:
-        return -128, 127
-    if fits(extent, BYTES):
-        return BYTES
-    return (0, FULL) if extent.low >= 0 and FULL / 2 < extent.high <= FULL else None
-
-
-def _groups(arrays: Sequence[_Array]) -> Iterator[list[_Array]]:
-    """Split arrays of one kind of number into those that share a range. Mostly all of them do."""
-    common = _guess(arrays[0].kind, _extent(arrays))
-    by_guess = defaultdict[Span | None, list[_Array]](list)
-    for array in arrays:
-        by_guess[_guess(array.kind, array.extent)].append(array)
-    together = by_guess.pop(common, [])
-    n_frames = sum(array.n_frames for array in arrays)
-    for own, alike in by_guess.items():
-        # Files with one sample each prove together what none of them proves alone.
-        are_many = sum(array.n_frames for array in alike) > n_frames / 3
-        if are_many and _has_own_range(alike, own, common):
-            yield alike
-            continue
-        apart: list[_Array] = []
-        for array in alike:
-            (apart if _has_own_range([array], own, common) else together).append(array)
-        if apart:
-            yield apart
-    if together:
-        yield together
-
-
-def _has_own_range(arrays: Sequence[_Array], own: Span | None, common: Span | None) -> bool:
-    """Whether arrays that suggest another range than their set are more than its bright, dark or overshooting images."""
-    extent = _extent(arrays)
-    is_batch = sum(len(array.frames) for array in arrays) >= FEWEST_IMAGES
-    if common and not fits(extent, common, 2 * OVERSHOOT):
-        return True
-    if extent.low == extent.high:
-        return False
-    if common == BYTES and arrays[0].kind == "float" and abs(extent.high) <= DARKEST_BYTES:
-        is_whole = all(float(value).is_integer() for value in extent)
-        return extent.low < -extent.high / 4 or (own is not None and (is_batch or not is_whole))
-    if own is None:
-        return is_batch and (arrays[0].kind != "float" or not fits(extent, common or UNIT))
-    black, white = own
-    margin = (white - black) * 0.15
-    if not is_batch:
-        return arrays[0].kind == "float" and extent.least == black and extent.most <= white
-    return abs(extent.low - black) < margin and -2 * margin < extent.high - white < margin
-
-
-def _decide(arrays: Sequence[_Array], levels: Any) -> ValueRange:
+def _decide(arrays: Sequence[ArrayValues], levels: Any) -> ValueRange:
     """The range of arrays that share one."""
     kind = arrays[0].kind
-    extent = _extent(arrays)
-    guess = _guess(kind, extent)
+    extent = joint_extent(arrays)
+    guess = guess_range(kind, extent)
+    frames = [frame for array in arrays for frame in array.frames]
+    if kind == "integer" and guess == BYTES and np.median([frame.most for frame in frames]) > 2 * 255:
+        guess = None  # bright points in most images are a sensor's signal, and no outliers
     if kind == "integer" and guess in (None, (0, FULL)):
         return _of_deep_integers(arrays, guess, levels)
     if not isinstance(levels, str) and kind not in ("uint8", "bool"):
         return _as_stated(levels, extent, guess)
-    if guess is None or (kind == "float" and extent.low < extent.high and max(-extent.low, extent.high) < INVISIBLE):
+    if guess is None or (kind == "float" and extent.low < extent.high and max(-extent.least, extent.most) < INVISIBLE):
         return ValueRange(*UNIT, problem=f"an array of {_values(extent)}, whose range is unknown: {HINT}")
-    if guess == SIGNED and max(-extent.low, extent.high) < FAINT:
-        return ValueRange(*guess, noticed=f"{DOUBT}{_values(extent)} fill little of that range", read_as=(UNCERTAIN_RANGE,))
+    if (guess == SIGNED and _may_be_centred(extent)) or (guess == UNIT and _may_be_bright(frames, extent)):
+        return _doubtful(*SIGNED, f"{_values(extent)} fill little of that range")
     return ValueRange(*guess)
 
 
-def _of_deep_integers(arrays: Sequence[_Array], guess: Span | None, levels: Any) -> ValueRange:
+def _doubtful(black: Level, white: Level, why: str) -> ValueRange:
+    return ValueRange(black, white, noticed=DOUBT + why, read_as=(UNCERTAIN_RANGE,))
+
+
+def _may_be_centred(extent: Extent) -> bool:
+    """Whether values within -1 to 1 may be unclipped ones from -0.5 to 0.5, such as digits on a noisy background."""
+    reach = max(-extent.low, extent.high)
+    return reach < FAINT or (reach < 0.95 and abs(extent.median + 0.5) < 0.1 and extent.high > 0.45)
+
+
+def _may_be_bright(frames: Sequence[Extent], extent: Extent) -> bool:
+    """Whether the outliers of a set from 0 to 1 are rather the few dark images of a bright set from -1 to 1."""
+    has_dark_image = any(frame.low < -0.5 and frame.low < frame.high for frame in frames)
+    return has_dark_image and max(-extent.least, extent.most) <= 1 and all(frame.least != 0 for frame in frames)
+
+
+def _of_deep_integers(arrays: Sequence[ArrayValues], guess: Span | None, levels: Any) -> ValueRange:
     """Scanners and sensors have no usual range, and one from quantiles would differ between the sides."""
     as_files = ValueRange(*AS_IMAGE_FILES, noticed=f"levels {SCALED}")
     if isinstance(levels, list | tuple):
-        return as_files._replace(problem=_as_stated(levels, _extent(arrays), None).problem)
+        return as_files._replace(problem=_as_stated(levels, joint_extent(arrays), None).problem)
     if levels == "full":
         return as_files
     if guess is None:
@@ -219,6 +160,8 @@ def _as_stated(levels: Any, extent: Extent, guess: Span | None) -> ValueRange:
     black, white = _stated_ends(levels)
     low = float(np.min(black))
     high = float(np.max(white))
+    if guess == (black, white):
+        return ValueRange(*guess)
     spread = extent.high - extent.low
     conflict = f"{_values(extent)} contradict the stated levels {low:.4g} to {high:.4g}"
     is_window = guess is None and high - low > DARKEST_BYTES and extent.low < high and low < extent.high
@@ -229,8 +172,8 @@ def _as_stated(levels: Any, extent: Extent, guess: Span | None) -> ValueRange:
             return ValueRange(*UNIT, problem=f"an array whose {conflict}")
         return ValueRange(*guess, noticed=f"{DOUBT}{conflict}, which were not used")
     fills_guess = guess is not None and spread > 0.8 * (guess[1] - guess[0])
-    if (fills_guess and spread < 0.6 * (high - low)) or not (is_window or fits(extent, (low, high))):
-        return ValueRange(black, white, noticed=f"{DOUBT}{conflict}, which were used all the same")
+    if (fills_guess and spread < 0.7 * (high - low)) or not (is_window or fits(extent, (low, high))):
+        return _doubtful(black, white, f"{conflict}, which were used all the same")
     return ValueRange(black, white)
 
 
@@ -239,7 +182,7 @@ def _values(extent: Extent) -> str:
     return f"values {low:g} to {high:g}"
 
 
-def _for_array(decided: ValueRange, array: _Array) -> ValueRange:
+def _for_array(decided: ValueRange, array: ArrayValues) -> ValueRange:
     if array.channels == 1 and any(isinstance(end, list) for end in decided[:2]):
         return ValueRange(*UNIT, problem="an array of grey images, but levels states a mean or deviation for three channels")
     if decided.problem or decided[:2] == _by_extremes(array):
@@ -247,7 +190,7 @@ def _for_array(decided: ValueRange, array: _Array) -> ValueRange:
     return decided._replace(read_as=(*decided.read_as, OTHER_RANGE))
 
 
-def _by_extremes(array: _Array) -> Span | None:
+def _by_extremes(array: ArrayValues) -> Span | None:
     """The range that releases up to 0.5.0 gave an array. A gate must know which items are now read otherwise."""
     least = min(frame.least for frame in array.frames)
     most = max(frame.most for frame in array.frames)
