@@ -90,7 +90,7 @@ UNREADABLE = {
     "download": (lambda: encoded(view(0)), "correct its ending"),
     "table.parquet": (lambda: pd.DataFrame({"pixels": [b"x"]}).to_parquet(), "unknown format"),
     "objects.npy": (lambda: saved(np.array([{}]), allow_pickle=True), "pickle"),
-    "normalised.npy": (lambda: saved(np.stack([view(0) / 50 - 2.5] * 2)), "not 0 to 1"),
+    "normalised.npy": (lambda: saved(np.stack([view(0) / 50 - 2.5] * 2)), "whose range is unknown"),
 }
 
 

@@ -56,6 +56,11 @@ def test_a_listed_stack_has_one_range():
     assert np.array_equal(read_stack(Path("standardized.npy"), "0", look), IMAGES[:1])
 
 
+def test_a_listed_stack_is_rounded_at_its_own_precision():
+    np.save("halves.npy", (IMAGES + 0.5 - 1e-9) / 255)
+    assert np.array_equal(read_stack(Path("halves.npy"), "0", Look()), IMAGES[:1])
+
+
 def test_find_reads_an_array_of_one_image():
     path = Path("one.npy")
     np.save(path, STANDARDIZED[0])

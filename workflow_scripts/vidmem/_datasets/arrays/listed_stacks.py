@@ -9,6 +9,7 @@ import numpy as np
 
 from ..._base.levels import checked_levels
 from ..._base.machine.faults import raise_if_machine_fault
+from ..._base.pixel_range import BYTES, UNIT
 from ..._video.files import check_file, state_of
 from ..._video.images import Look
 from ..._video.size_limits import MAX_FRAME_PIXELS, check_size
@@ -38,6 +39,9 @@ def read_stack(path: Path, index: str, look: Look) -> np.ndarray:
         raise ClipError("skipped", f"{UNREAD}: {found.problem}")
     if UNCERTAIN_RANGE in found.read_as:  # a list is read without opening its files, so its items cannot carry the mark
         raise ClipError("skipped", f"{UNREAD}: an array whose range is uncertain: {HINT}")
+    if image.dtype.kind == "f" and found[:2] in (UNIT, BYTES):
+        # Stored audits have hashes of pixels that were rounded at the stack's own precision, and to_rgb has float32.
+        return to_rgb(np.round(image * (255 if found[:2] == UNIT else 1)), *BYTES, look)[0][None]
     return to_rgb(image, found.black, found.white, look)[0][None]
 
 
