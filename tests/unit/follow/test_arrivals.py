@@ -42,6 +42,19 @@ def test_only_a_whole_file_has_an_end(tmp_path, name):
         assert has_end(path) is False, length
 
 
+@pytest.mark.parametrize("name", ["step_500.npz", "samples_500.pt"])
+def test_an_array_is_awaited_until_its_zip_ends(tmp_path, name):
+    watched = Watched(tmp_path)
+    path = tmp_path / name
+    with path.open("wb") as file:
+        np.savez(file, FRAMES)
+    content = path.read_bytes()
+    path.write_bytes(content[:1000])
+    assert watched.after(PATIENCE_S - 1).unfinished == {path}
+    path.write_bytes(content)
+    assert list(watched.after(1).complete) == [path]
+
+
 def test_a_folder_and_its_subfolders_may_come_later(tmp_path):
     watched = Watched(tmp_path / "samples")
     assert watched.after(1) == Snapshot()

@@ -22,6 +22,7 @@ from .._datasets.items.places import files_of
 from .._datasets.layouts import is_still
 from .._datasets.samples.inputs import Inputs
 from .._datasets.samples.listing import Made, as_source, list_made
+from .._datasets.trainers.name_parts import ARRAY_SUFFIX
 from .._workflow.setup.aspects import aspect_ratios
 from .._workflow.setup.folder_audit import configuration_of, footage_of, save_configuration, stored_configuration
 from .._workflow.setup.inventory import inventory
@@ -102,7 +103,9 @@ class Configuration:
         if not snapshot.complete:
             return {}
         name, model = self.model
-        unfinished = [path.relative_to(model["path"]).as_posix() for path in snapshot.unfinished if may_become_sample(path)]
+        # Half an array would change the range of values of the others.
+        growing = (path for path in snapshot.unfinished if may_become_sample(path) or ARRAY_SUFFIX.search(path.name))
+        unfinished = [path.relative_to(model["path"]).as_posix() for path in growing]
         excluded = [*model.get("exclude", ()), *(f"/{glob.escape(file)}" for file in unfinished)]
         model = model | {"exclude": excluded, "captions": "sidecar"}  # the first prompt may come at any time
         try:

@@ -13,12 +13,12 @@ TEMPORARY_NAME = re.compile(r"\.(te?mp|part|partial|incomplete|crdownload)(\.\w+
 """Names under which programs write a file before they rename it, such as a.png.tmp, a.part.mp4 or tmpk3x9_q2a.png."""
 TAIL_BYTES = 64
 """An end mark counts within so many bytes of the end, because some encoders pad a file."""
-END_MARKS = {b"\x89PNG": b"IEND\xaeB`\x82", b"\xff\xd8\xff": b"\xff\xd9"}
-"""First bytes of PNG and JPEG -> the mark that ends such a file."""
+END_MARKS = {b"\x89PNG": b"IEND\xaeB`\x82", b"\xff\xd8\xff": b"\xff\xd9", b"PK\x03\x04": b"PK\x05\x06"}
+"""First bytes of PNG, JPEG and the zips of NumPy and torch -> the mark that ends such a file."""
 
 
 def has_end(path: Path) -> bool | None:
-    """Whether an image or a video ends as its format demands; None for a format whose end is not checked.
+    """Whether an image, a video or an array ends as its format demands; None for a format whose end is not checked.
 
     A file that cannot be opened has no end yet: on Windows, its writer may keep readers out.
     """

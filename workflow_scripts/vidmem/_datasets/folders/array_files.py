@@ -93,6 +93,11 @@ class ArrayFiles:
         """Whether the images of some array are taken for the frames of a video."""
         return any(one.continuity in (ROUGH, SMOOTH) for batches in self.listed.values() for one in batches)
 
+    def read_batches(self) -> list[tuple[Path, Listed]]:
+        """The batches whose items are read, each with its file."""
+        batches = ((path, one) for path, own in self.listed.items() for one in own)
+        return [(path, one) for path, one in batches if not one.side.problem and not self._why_unread(one)]
+
     def _namesake(self, path: Path) -> Path | None:
         stem = None if self._tree.included(self._tree.name(path)) else namesake_of(path, self._footage)
         return self._footage[stem] if stem else None

@@ -59,6 +59,7 @@ from .sequences import (
     rate_of,
     taken_apart,
 )
+from .stored_twice import STORED_TWICE, StoredTwice
 from .tiff_pages import page_items, stacks_among
 from .tree import HIDDEN, MASK, Tree, is_archive
 from .unread_files import may_hold_footage, why_unknown, why_unread
@@ -76,7 +77,7 @@ FORKED = "macOS keeps attributes of a file in it"
 PREVIEW = "the preview of"
 """How the problem of a picture begins that lies beside a video of its name."""
 SAVED_INPUT = "an input that a trainer saved beside its samples"
-SIDE_FILES = (NO_FOOTAGE, FORKED, PREVIEW, HIDDEN, MASK, LEFTOVER, SAVED_INPUT, OTHER_SIDE)
+SIDE_FILES = (NO_FOOTAGE, FORKED, PREVIEW, HIDDEN, MASK, LEFTOVER, SAVED_INPUT, STORED_TWICE, OTHER_SIDE)
 """How the problems of files begin that are no images or videos of their own."""
 MONTHS = "january|february|march|april|may|june|july|august|september|october|november|december"
 NO_REPEATS = re.compile(rf"(128|224|256|384|512|640|720|768)_.*|[0-9]{{3}}_[A-Z]{{4,5}}|[0-9]+_(?i:{MONTHS})([^a-z].*)?", re.S)
@@ -185,6 +186,10 @@ class Folder:
 
     def items(self) -> Iterator[Item]:
         """Yield an item for every image and video, and one with a problem for every other file but those of captions."""
+        repeats = StoredTwice(self.source, self.tree, self._footage, self._arrays.read_batches(), self._of_trainer)
+        yield from repeats.once(self._stored_items())
+
+    def _stored_items(self) -> Iterator[Item]:
         joined = {path for frames in self.videos.values() for path in frames.paths}
         alone = Counter(path.parent for path in self.videos)
         made = {first: self._of_frames(frames, alone[first.parent] == 1) for first, frames in self.videos.items()}

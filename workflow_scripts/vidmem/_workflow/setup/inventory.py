@@ -20,6 +20,7 @@ from ..._datasets.folders.lerobot import EPISODES, LEFTOVER, UNKNOWN_EPISODES
 from ..._datasets.folders.logged_samples import EVENT_FILES
 from ..._datasets.folders.media_tables import MASK_COLUMNS, TABLES, TEST_TABLES
 from ..._datasets.folders.sequences import FEW_IMAGES, PHOTOGRAPHS
+from ..._datasets.folders.stored_twice import STORED_TWICE
 from ..._datasets.folders.tiff_pages import TIFF_PAGES
 from ..._datasets.folders.tree import HIDDEN, MASK, is_hidden
 from ..._datasets.formats.contents import content_at
@@ -130,6 +131,7 @@ def folder_lines(title: str, keys: Config, items: Sequence[Item], caption: str, 
         "not split": ", ".join(_first([_path(pattern) for pattern in keys.get("unsplit", ())])),
         "left out": ", ".join(_first([_path(pattern) for pattern in keys.get("exclude", ())])),
         "held out by name": _arrays([item for item in read if TEST_ARRAYS in item.read_as]),
+        "stored twice, counted once": _stored_twice(items),
         "left out by name": _arrays([item for item in items if item.problem.startswith(OTHER_SIDE)]),
         side_files: _ignored(item for item in items if item.problem),
         "NOT SPLIT": _unsplit_sheets(read),
@@ -154,6 +156,12 @@ def _unsplit_sheets(items: Sequence[Item]) -> str:
         return ""
     choice = "state rows and columns as in --grid 3x4, or --grid none for single samples"
     return f"{some(len(names), 'sample')} that may show several tiles{_such_as(names[0], choice)}"
+
+
+def _stored_twice(items: Sequence[Item]) -> str:
+    arrays = [item for item in items if item.problem.startswith(STORED_TWICE)]
+    told = [f"{_path(item.name)} repeats {on_one_line(item.problem.removeprefix(f'{STORED_TWICE}: '))}" for item in arrays]
+    return "; ".join(_first(told)) + " (include)" * bool(told)
 
 
 def _first(texts: Sequence[str]) -> list[str]:
