@@ -88,6 +88,18 @@ def test_the_gate_names_further_images_that_a_release_passed_over(audited):
     assert [next(check_complete(now, before))["passes"] for before in (released, now)] == [True, False]
 
 
+def test_the_gate_names_an_array_that_a_release_ignored(audited):
+    now, released = (json.loads(json.dumps(audited[2])) for _ in range(2))
+    released["provenance"]["vidmem"] = "0.5.0"
+    model = now["models"]["sample"]
+    model["content"]["answer"] = "inconclusive"
+    assert not next(check_complete(now, released))["passes"]
+    model["coverage"]["training"] |= {"n_unread_arrays": 1, "unread": [{"file": "more.pt", "reason": "an array"}]}
+    rows = [next(check_complete(now, before)) for before in (released, audited[2], None)]
+    assert [row["passes"] for row in rows] == [True, False, False]
+    assert "more.pt" in rows[0]["note"]
+
+
 def test_the_gate_compares_with_a_verdict_that_read_the_folders_otherwise(audited):
     now, old = (json.loads(json.dumps(audited[2])) for _ in range(2))
     model = old["models"]["sample"]

@@ -63,10 +63,10 @@ def batches_in(container: Container, setting: Setting, sequences: str) -> tuple[
         layout = find_layout(stored, sequences)
         if is_other_data(key, stored, layout, setting):
             continue
-        if layout:
-            batches.append(_batch(key, stored, layout, setting))
         if doubt := _doubt(stored, layout):
             unread[key] = f"an array of shape {stored.shape} and type {stored.dtype.name}{doubt}"
+        elif layout:
+            batches.append(_batch(key, stored, layout, setting))
     for batch in batches[:1]:
         _prompts(container, batch.items)  # so that a fault of theirs is one of the file
     return batches, unread
@@ -84,7 +84,7 @@ def _batch(key: str, stored: StoredArray, layout: Layout, setting: Setting) -> B
 
 
 def _doubt(stored: StoredArray, layout: Layout | None) -> str:
-    """The end of a sentence on why the images of an array may be missed; '' if they are not."""
+    """The end of a sentence on why an array is not read; '' if it is."""
     if layout is None:
         return f": save it as items x height x width x channels, with 1 or 3 channels and at least {SIDE} pixels a side"
     if layout.axes == "CHW" and stored.shape[0] == 3 and not share_edges(stored.read()):

@@ -18,8 +18,12 @@ USUAL_ROWS = {784: (1, 28, 28), 3072: (3, 32, 32), 12288: (3, 64, 64)}
 """Length of a flat row -> channels, height and width, as MNIST, CIFAR and downsampled ImageNet have them."""
 FEWEST_GREY_FRAMES = 5
 """A shorter second axis of [N, T, H, W] more likely has channels."""
-UNRELATED = 0.4
-"""Unrelated images differ by more than this share of what any two of their pixels do."""
+UNRELATED = 0.7
+"""Unrelated photographs differ by more than this share of what any two of their pixels do."""
+ALIKE = 0.4
+"""The same for images of one kind, such as digits. Unlike frames, consecutive ones differ as much as any two do."""
+ROUGH_SIDE = 64
+"""Up to this side, the image of a texture may not be smooth."""
 
 
 class Layout(NamedTuple):
@@ -115,14 +119,21 @@ def _unfolded(array: np.ndarray) -> Layout | None:
     lines = lines_along(array, -1)
     if lines.shape[1] <= channels * side:
         return None
-    planar = Layout("N" * len(leading) + "CHW", (*leading, channels, side, side))
-    interleaved = Layout("N" * len(leading) + "HWC", (*leading, side, side, channels))
-    layout, step = min((planar, 1), (interleaved, channels), key=lambda pair: difference(lines, pair[1] * side))
-    return layout if difference(lines, step * side) < SMOOTH * difference(lines, step * (side // 2)) else None
+    # Where the colours of a pixel lie side by side, the steps from value to value have a period of three.
+    steps = [np.abs(np.diff(lines))[:, phase::3].mean() for phase in range(3)]
+    stride = channels if max(steps) > 1.5 * min(steps) or difference(lines, 3) < difference(lines, 2) else 1
+    axes, sizes = ("HWC", (side, side, channels)) if stride > 1 else ("CHW", (channels, side, side))
+    layout = Layout("N" * len(leading) + axes, (*leading, *sizes))
+    has_lines = difference(lines, stride * side) < SMOOTH * difference(lines, stride * (side // 2))
+    return layout if has_lines or (stride > 1 and length in USUAL_ROWS and shows_pictures(array, layout)) else None
 
 
 def _grey_image(array: np.ndarray) -> Layout | None:
-    return Layout("HW", array.shape) if array.ndim == 2 and min(array.shape) >= SIDE and is_smooth(array, 1, 0) else None
+    if array.ndim != 2 or min(array.shape) < SIDE:
+        return None
+    if array.shape[0] == array.shape[1] <= ROUGH_SIDE and not np.allclose(numbers(array), numbers(array.T)):  # no covariance
+        return Layout("HW", array.shape)
+    return Layout("HW", array.shape) if is_smooth(array, 1, 0) else None
 
 
 def _has_items_last(array: np.ndarray) -> bool:
@@ -136,5 +147,6 @@ def _has_unrelated_frames(array: np.ndarray, layout: Layout) -> bool:
     step = -(-max(layout.size("H"), layout.size("W")) // 32)
     index = tuple(slice(None, None, step) if axis in "HW" else slice(8) for axis in layout.axes)
     lines = np.moveaxis(numbers(array[index]), layout.axes.index("T"), -1)
-    least = max(0.9 * any_difference(lines), UNRELATED * any_difference(lines.ravel()))
-    return difference(lines) > least and shows_pictures(array, layout)
+    contrast = any_difference(lines.ravel())
+    least = np.clip(0.9 * any_difference(lines), ALIKE * contrast, UNRELATED * contrast)
+    return bool(difference(lines) > least) and shows_pictures(array, layout)

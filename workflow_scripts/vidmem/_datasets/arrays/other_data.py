@@ -11,7 +11,7 @@ import numpy as np
 
 from ..formats.embedded import shows_images
 from .containers.stored import StoredArray, copied
-from .hints import LATENTS, MASKS, OTHER_DATA, PARAMETER, suggests_images, words_of
+from .hints import CACHE_FOLDER, LATENTS, MASKS, OTHER_DATA, PARAMETER, suggests_images, words_of
 from .layout import SIDE, USUAL_ROWS, Layout, shows_pictures
 from .neighbours import correlation, is_smooth, lines_along, numbers
 
@@ -52,7 +52,8 @@ def has_plausible_size(stored: StoredArray) -> bool:
     if math.prod(shape) < SIDE**2:
         return False
     if len(shape) == 1:
-        return stored.dtype == np.uint8 or shape[0] in USUAL_ROWS
+        is_row = stored.shape == (1, math.isqrt(shape[0]) ** 2)
+        return stored.dtype == np.uint8 or shape[0] in USUAL_ROWS or is_row
     side = SIDE if len(shape) == 2 else SMALLEST_SIDE
     has_flat_rows = shape[-1] >= SIDE**2 or (len(shape) == 3 and shape[1] >= SIDE**2 and shape[2] == 3)
     return has_flat_rows or any(min(pair) >= side for pair in pairwise(shape))
@@ -64,7 +65,7 @@ def is_other_data(key: str, stored: StoredArray, layout: Layout | None, setting:
     A name or a place that suggests so counts only if the values do not show images.
     """
     words = words_of(key)
-    if not suggests_images(key) and not suggests_images(setting.file):
+    if CACHE_FOLDER.search(setting.file) or not (suggests_images(key) or suggests_images(setting.file)):
         words |= words_of(setting.file)
     is_sidecar = setting.namesake is not None and not setting.of_samples
     is_suggested = bool(words & OTHER_DATA) or (setting.has_weights and not suggests_images(key))

@@ -1,0 +1,114 @@
+"""Only what is known to hold no images is ignored, and a name alone does not make it known."""
+
+import pickle
+
+import numpy as np
+import pandas as pd
+import pytest
+
+from array_files import idx_bytes, npy_bytes, npz_bytes, safetensors_bytes, torch_bytes, zip_bytes
+from trainer_folders import fill, footage, grid, listed, view
+from vidmem._datasets.folders.folder import NO_FOOTAGE
+from vidmem._datasets.items.item import UNREAD
+
+
+def batch(count=16, side=32):
+    """Images from -1 to 1, [N, 3, H, W]."""
+    return np.float32([view(number, side, side) for number in range(count)]).transpose(0, 3, 1, 2) / 127.5 - 1
+
+
+def latents(*shape):
+    """Smooth planes, as an autoencoder makes them."""
+    return 4 * batch(int(np.prod(shape)))[:, 0].reshape(*shape, 32, 32)
+
+
+def healthy_files():
+    rng = np.random.default_rng(0)
+
+    def noise(*shape):
+        return np.float32(rng.normal(size=shape) / 4)
+
+    weights = {"patch.weight": batch(), "pos_embed": np.sin(np.outer(range(64), np.linspace(0, 1, 384)))[None]}
+    labels = np.uint8(rng.integers(10, size=5000))
+    return {
+        "a_0256x0256_sd.npz": npz_bytes({"latents_32x32": latents(4), "alpha_mask": batch(1)[0, 0] / 2 + 0.5}),
+        "a_te_outputs.npz": npz_bytes({"t5_out": noise(512, 1024), "txt_ids": np.zeros((512, 3)), "l_pooled": noise(768)}),
+        "a_0256x0256_wan.safetensors": safetensors_bytes({"latents_1x32x32_bfloat16": latents(16, 1)}),
+        "a.pt": torch_bytes(latents(1, 4)),
+        "a.npy": npy_bytes(view(0, 256, 256)),
+        "_latent_cache/a_Ab9.safetensors": safetensors_bytes({"latent": latents(16, 3)}),
+        "cache/vae/0f3a.pt": torch_bytes(latents(4)),
+        "cache/image/0.pt": torch_bytes({"latent_image": latents(4), "latent_mask": np.float32(batch(1)[:, 0] > 0)}),
+        "cache/vae/image_01.pt": torch_bytes(latents(16)),
+        "video_latents/video_1.pt": torch_bytes(latents(16, 5)),
+        "imagenet256_features/0.npy": npy_bytes(latents(1, 4)),
+        "text/0f3a.pt": torch_bytes((noise(1, 77, 768), noise(1, 1024), np.ones((1, 77), np.int64))),
+        "0400000.pt": torch_bytes({"ema": weights, "opt": {"state": {0: {"exp_avg": batch()}}}, "x_T": noise(4, 3, 32, 32)}),
+        "cat.safetensors": safetensors_bytes({"lora_up.weight": noise(320, 16), "hada_w1_a": noise(320, 16)}),
+        "being-written.safetensors": safetensors_bytes(weights)[:-99],
+        "random_states_0.pkl": torch_bytes({"torch_manual_seed": np.uint8(rng.integers(256, size=5056))}),
+        "cifar10-32x32.npz": npz_bytes({"mu": noise(256), "sigma": np.cov(noise(256, 50))}),
+        "clip.npy": npy_bytes(noise(40, 768) + noise(768)),
+        "y.npz": npz_bytes({"a": labels, "b": np.sort(labels), "c": np.eye(100, dtype=np.uint8)[labels], "d": labels[:784]}),
+        "labels-idx1-ubyte": idx_bytes(labels),
+        "masks.npy": npy_bytes(np.uint8(batch()[:, 0] > 0)),
+        "flow.npy": npy_bytes(batch()[:, :2]),
+        "history.pkl": pickle.dumps({"loss": np.linspace(1, 0, 4096)}),
+        "tokenizer/spiece.model": rng.bytes(9000),
+        "checkpoint-500/__0_0.distcp": rng.bytes(9000),
+        "Makefile": "all:\n\ttrain\n" * 200,
+    }
+
+
+@pytest.mark.parametrize("of_samples", [False, True])
+def test_what_trainers_store_beside_images_is_ignored(tmp_path, of_samples):
+    found = listed(fill(tmp_path, healthy_files() | {"a.png": view(0, 256, 256)}), of_samples=of_samples)
+    assert {name: item.problem for name, item in found.items() if not item.problem.startswith(NO_FOOTAGE)} == {"a.png": ""}
+
+
+@pytest.mark.parametrize("channels", [1, 3])
+@pytest.mark.parametrize("name", ["features", "denoised", "label_3", "sigma_0.5", "model", "ema", "latents", "x"])
+def test_images_are_read_under_any_name(tmp_path, name, channels):
+    images = batch()[:, :channels]
+    fill(tmp_path, {f"one/{name}.pt": torch_bytes(images), "other/a.npz": npz_bytes({name: images})})
+    assert [len(footage(tmp_path / folder, of_samples=True)) for folder in ("one", "other")] == [16, 16]
+
+
+def test_an_array_beside_an_image_of_its_name_may_show_something_else(tmp_path):
+    sheet = grid([view(number, 32, 32) for number in range(16)], 4)
+    fill(tmp_path, {"a.png": view(0), "a.npy": npy_bytes(view(1)), "b.png": sheet, "b.npy": npy_bytes(latents(16))})
+    found = listed(tmp_path, of_samples=True)
+    assert not found["a.npy"].problem
+    assert found["b.npy"].problem.startswith(UNREAD)
+
+
+def test_one_batch_is_found_in_a_large_cache(tmp_path):
+    fill(tmp_path, dict.fromkeys((f"latents/{number:03}.npy" for number in range(300)), npy_bytes(latents(4))))
+    assert not footage(tmp_path)
+    assert len(footage(fill(tmp_path, {"latents/151.npy": npy_bytes(batch())}))) == 16
+
+
+def flat_table():
+    return pd.DataFrame([view(number, 28, 28)[..., 0].ravel() for number in range(3)]).rename(columns=str)
+
+
+UNREAD_FILES = {
+    "out.dat": (lambda: batch().tobytes(), "unknown format"),
+    "out.zip": (lambda: zip_bytes({"x.bin": view(0).tobytes()}), "unknown format"),
+    "out.pt": (lambda: torch_bytes(batch())[:-999], "damaged"),
+    "cache/out.pt": (lambda: torch_bytes(batch()), "images in a cache"),
+    "digits.csv": (lambda: flat_table().to_csv(), "many numbers in each row"),
+    "digits.parquet": (lambda: flat_table().to_parquet(), "many numbers in each row"),
+    "scan.nii.gz": (lambda: b"x", "nibabel"),
+    "IM0001": (lambda: bytes(128) + b"DICM", "pydicom"),
+    "out.hdf": (lambda: b"\x89HDF" + bytes(999), "h5py"),
+    "bedroom/data.mdb": (lambda: b"x", "lmdb"),
+}
+
+
+@pytest.mark.parametrize("name", UNREAD_FILES)
+def test_any_other_file_is_named_with_what_to_do(tmp_path, name):
+    content, words = UNREAD_FILES[name]
+    (item,) = listed(fill(tmp_path, {name: content()}), of_samples=True).values()
+    assert item.problem.startswith(UNREAD)
+    assert words in item.problem
