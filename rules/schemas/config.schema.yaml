@@ -262,7 +262,7 @@ $defs:
     type: array
     items: {type: string, minLength: 1}
   only:
-    description: Names or shell patterns of the only files and folders to read, relative to the path.
+    description: Names or shell patterns of the only files, folders or arrays to read, relative to the path.
     type: array
     minItems: 1
     items: {type: string, pattern: "^[^/]"}

@@ -26,7 +26,7 @@ from .._video.files import File, open_content
 from .._video.further_images import has_further_images
 from .._video.images import is_deep, open_picture
 from .._video.tiff.pages import stack_of
-from .._workflow.setup.given_paths import is_dataset
+from .._workflow.setup.given_paths import file_around, is_dataset, part_of_file
 from ..errors import VidmemError
 from .array_files import dtype_of, needing_room, save_array
 from .python_objects import is_array, is_collection, is_path, items_in, pixels_in, samples_in
@@ -229,6 +229,8 @@ def many_items(value: Any, folder: Path) -> dict[str, Any]:
 
     An array is read as it would be in a file. So a batch of images that continue each other is a single video.
     """
+    if is_path(value) and (around := file_around(Path(value))):
+        return {"path": os.path.abspath(around), "only": [part_of_file(Path(value), around)]}
     if is_path(value):
         return {"path": os.path.abspath(value)} if os.path.isdir(value) or is_packed(value) else one_item(value, folder)
     batch = samples_in(value)

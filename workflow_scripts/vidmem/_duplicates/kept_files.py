@@ -13,21 +13,24 @@ import pandas as pd
 
 from .._base.machine.system import legal_name, relative
 from .._base.store import save_csv, write_atomic
+from .._datasets.arrays.sides import array_name
 from .._datasets.folders.episode_lists import folder_of
 from .._datasets.folders.set_files import loose_files
 from .._datasets.items.item import Item, readable
+from .._datasets.items.places import ARRAY, PAGE, parse_part
 from .answer import TRAINING
 from .examples.assembly import Examples
 from .examples.deletable import verdicts
 
 FILES = "files.csv"
 KEPT_LISTS = "kept-lists"
+KEPT_ROWS = "kept-rows.json"
 
 
 def save_kept_files(
     root: Path, items: pd.DataFrame, listed: Mapping[str, tuple[dict, Item]], sets: Sequence[Examples]
 ) -> dict[str, Any]:
-    """Save keep.txt, keep-all.txt, delete.txt, FILES and KEPT_LISTS, and return what duplicates.json says of them.
+    """Save keep.txt, keep-all.txt, delete.txt, FILES, KEPT_LISTS and KEPT_ROWS; return their keys of duplicates.json.
 
     Args:
         items: the table of duplicates.csv.
@@ -57,7 +60,27 @@ def save_kept_files(
     _save_lines(root / "delete.txt", deletable)
     readable_rows = [(readable(name), *cells) for name, *cells in dict.fromkeys(rows)]
     save_csv(root / FILES, pd.DataFrame(readable_rows, columns=["file", "keep", "example", "reason"]))
-    return {"n_files_to_keep": len(needed), "n_files_to_delete": len(deletable), "kept_lists": shortened}
+    answer = {"n_files_to_keep": len(needed), "n_files_to_delete": len(deletable), "kept_lists": shortened}
+    return answer | _save_rows(root / KEPT_ROWS, (listed[clip_id][1] for clip_id in own["id"]), dropped)
+
+
+def _save_rows(path: Path, items: Iterable[Item], dropped: Mapping[str, str]) -> dict[str, int]:
+    """Save the numbers of the kept rows of each array or TIFF stack, and count the dropped ones; {} without such a file."""
+    rows: dict[str, list[int]] = {}
+    n_dropped = 0
+    for item in items:
+        name = array_name(item.name)
+        if name != item.name and parse_part(item.place.part)[0] in (ARRAY, PAGE):
+            kept = rows.setdefault(name, [])
+            if item.clip_id in dropped:
+                n_dropped += 1
+            else:
+                kept.append(int(item.name.rpartition("#")[2]))
+    if not rows:
+        path.unlink(missing_ok=True)
+        return {}
+    _save_bytes(path, json.dumps({name: sorted(kept) for name, kept in rows.items()}).encode())
+    return {"n_rows_to_drop": n_dropped}
 
 
 def _folder(source: dict) -> Path:

@@ -9,13 +9,14 @@ from typing import Any
 import pandas as pd
 
 from .._base.store import load_csv, load_tables, save_csv, save_json, save_text
+from .._base.text import some
 from .._config.first_pass import stored_preset
 from .._datasets.items.item import Item
 from .._datasets.listing import list_corpus
 from .._decide.review import decided_pairs
 from .._duplicates.answer import Tables, answer_of, duplicate_tables
 from .._duplicates.examples.assembly import examples_of, parts_of
-from .._duplicates.kept_files import save_kept_files
+from .._duplicates.kept_files import KEPT_ROWS, save_kept_files
 from .._duplicates.set_summary import example_lines, possible_pairs, recognized
 from .._weights.pinned import weights_in
 from .duplicates import judge_of
@@ -61,6 +62,8 @@ def save_duplicates(root: Path, config: Mapping[str, Any], corpus: Corpus, found
 def whole_summary(answer: Mapping[str, Any], items: pd.DataFrame) -> list[str]:
     """The summary of answer_of, with the lines for the keys that save_duplicates adds."""
     notes = [SMALL_SCAN_NOTE] if "first_pass" in answer else []
+    if count := answer.get("n_rows_to_drop"):
+        notes.append(f"Inside arrays or TIFF stacks: {some(count, 'item')} to drop. {KEPT_ROWS} has the indices to keep.")
     return [*answer["summary"], *example_lines(answer["examples"]), *possible_pairs(items), *notes]
 
 

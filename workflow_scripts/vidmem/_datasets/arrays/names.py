@@ -28,7 +28,7 @@ class Says(Flag):
 WORDS = {
     Says.TRAINING: f"{side_words.TRAINING}|trainval|trn",
     Says.TEST: f"{side_words.TEST}|tst",
-    Says.REAL: f"{side_words.REAL}|truth",
+    Says.REAL: f"{side_words.REAL}|truth|reference",
     Says.NEIGHBOUR: "nearest|closest|neighbou?r|k?nn",
     Says.RECONSTRUCTION: f"{side_words.RECONSTRUCTION}|reconstructed|rec",
     Says.CONDITION: side_words.CONDITION,

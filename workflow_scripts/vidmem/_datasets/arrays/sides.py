@@ -162,6 +162,7 @@ def _is_real_beside_samples(own: Name, other: Name, in_one_file: bool) -> bool:
     if other.says & (INPUTS & ~Says.CONDITION) or (other.says and not other.says & SAMPLES):
         return False
     is_surely_real = bool(own.says & (Says.REAL | Says.NEIGHBOUR) or (own.says & SPLIT and own.data_words & {"x", "data"}))
+    is_surely_real |= own.says == Says.TRAINING and bool(own.data_words) and in_one_file
     if is_surely_real and (in_one_file or own.other_words in (frozenset(), other.other_words)):
         return bool(other.says) or in_one_file or not own.other_words  # `real_portrait` and `portrait` may be two prompts
     if Says.OUTPUT in own.says:  # `samples_train` may be generated from training prompts

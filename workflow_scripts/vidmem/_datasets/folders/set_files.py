@@ -17,9 +17,10 @@ from ..._base.machine.faults import suppress_file_faults
 from ..._base.machine.system import relative
 from ..._video.files import check_readable
 from ...errors import ClipError
+from ..arrays.sides import OTHER_SIDE
 from ..formats.archives import open_archive, read_member
 from ..items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, Place
-from ..items.places import FRAMES, MEMBER, PAGE, Runs, files_of, frames_from, parse_part, part_text, runs_of
+from ..items.places import ARRAY, FRAMES, MEMBER, PAGE, Runs, files_of, frames_from, parse_part, part_text, runs_of
 from .caption_lists import PATH_LISTS, PROMPT_LISTS
 from .episode_lists import folder_of
 from .folder import SIDE_FILES
@@ -66,7 +67,7 @@ class SetFiles:
         names: clip id -> the names of its footage.
         videos_of_frames: the name that a video of frames would have as a file, without an ending -> its clip id.
         archives: name -> the names of its members, in their order.
-        excluded: the names that the key `exclude` matches.
+        excluded: the names that the key `exclude` matches, and those of files that hold only arrays of another side.
         own_results: the names of vidmem's own results.
     """
 
@@ -97,6 +98,8 @@ class SetFiles:
         for name in self.archives:
             self.places.pop(name, None)
         self.excluded = set(filter(matcher(source.get("exclude", ())), self.places))
+        other_side = {self._names_of(item)[0] for item in items if item.problem.startswith(OTHER_SIDE)}
+        self.excluded |= other_side - self.footage.keys()
         runs = (name for name in self.places if posixpath.basename(name) in OWN_SETTINGS)
         results = tuple(f"{name.rsplit('/', 2)[0]}/" for name in runs if name.split("/")[-3:-2] == ["results"])
         self.own_results = {name for name in self.places if name.startswith(results) and name not in self.footage}
@@ -201,4 +204,6 @@ class SetFiles:
 def _member_of(item: Item) -> str:
     """The name of an item, or of its first frame, in its archive; '' if it lies in none."""
     kind, *values = parse_part(item.place.part)
+    if kind == ARRAY:
+        return values[5].get("member", "") if values[5:] else ""
     return values[-1] if kind in (MEMBER, FRAMES, PAGE) else ""

@@ -6,6 +6,7 @@ This module uses the standard library only.
 from __future__ import annotations
 
 import fnmatch
+import glob
 import re
 from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
@@ -77,6 +78,15 @@ def matcher(patterns: Iterable[str]) -> Callable[[str], bool]:
     return lambda name: bool(found.match(f"/{name}"))
 
 
+def _with_all_but(is_excluded: Callable[[str], bool], patterns: list[str]) -> Callable[[str], bool]:
+    """A test that also excludes each path which lies neither below one of some patterns nor on the way to one."""
+
+    def is_along(name: str, pattern: str) -> bool:
+        return all(map(fnmatch.fnmatchcase, name.split("/"), pattern.split("/")))
+
+    return lambda name: is_excluded(name) or not any(is_along(name, pattern) for pattern in patterns)
+
+
 def is_hidden(name: str) -> bool:
     """Whether a relative path leads through a hidden folder, or names a hidden file."""
     return any(part.startswith(".") or part in HIDDEN_FOLDERS for part in name.split("/"))
@@ -110,6 +120,8 @@ class Tree:
         found = [Entry(path)] if packed else walk_source(source)
         if not packed and found and found[0].path == path:
             raise VidmemError("a folder", found[0].problem or "a file", f"{path} (source {source['name']})")
+        if packed and "only" in source:
+            excluded = _with_all_but(excluded, [f"{glob.escape(path.name)}/{pattern}" for pattern in source["only"]])
         self.is_excluded = excluded
         self._skipped, self._joined = len(self.root.parts), set[Path]()
         self.entries, self.excluded = list[Entry](), list[Path]()

@@ -7,10 +7,12 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
+from ..._datasets.arrays.sides import array_name
 from ..._datasets.folders.media_tables import TABLES
 from ..._datasets.folders.roles import ending_of
 from ..._datasets.folders.trainer_folders import WEIGHTS
 from ..._datasets.items.item import Item
+from ..._datasets.items.places import ARRAY, parse_part
 from .assembly import CACHE, KINDS, MASK, Examples
 from .list_rows import ENDINGS
 
@@ -65,8 +67,11 @@ def _verdict(examples: Examples, name: str, dropped: Mapping[str, str]) -> Verdi
 
 
 def _is_excerpt(item: Item) -> bool:
-    """Whether the file of an item may have other seconds, a wider view, or other columns."""
-    return bool(item.start_s or item.end_s or item.crop) or TABLES in item.read_as
+    """Whether the file of an item may have other seconds, a wider view, other columns, or other arrays such as labels."""
+    kind, *values = parse_part(item.place.part)
+    is_among_arrays = kind == ARRAY and values[1] and array_name(item.name).endswith(f"/{values[1]}")
+    is_row_beside_labels = kind == ARRAY and values[1] and array_name(item.name) != item.name
+    return bool(item.start_s or item.end_s or item.crop or is_among_arrays or is_row_beside_labels) or TABLES in item.read_as
 
 
 def _only_describes(examples: Examples, name: str) -> bool:

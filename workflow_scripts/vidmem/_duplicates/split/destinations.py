@@ -9,6 +9,7 @@ from collections import defaultdict
 from collections.abc import Mapping
 from typing import NamedTuple
 
+from ..._datasets.arrays.sides import TEST_ARRAYS
 from ..._datasets.folders.episode_lists import TRAINING, Placed, episode_files
 from ..._datasets.folders.roles import CACHES, ending_of, folders_above, of_folder
 from ..._datasets.folders.set_files import is_footage
@@ -64,6 +65,8 @@ def _of_example(examples: Examples, name: str, sides: frozenset[str], reasons: M
     if not sides and examples.files.items[first].split == "heldout":
         if name in examples.rows:
             return Destination(frozenset({TRAINING}), "the set's own test data, which is not split")
+        if TEST_ARRAYS in examples.files.items[first].read_as:  # beside image files, it would pass for training data
+            return Destination(sides, "the set's own test data, which is not split")
         return Destination(sides, "its list states that it is held out")
     if others:
         return Destination(sides, "split.csv has the side of each of its items")

@@ -23,11 +23,10 @@ from ..._datasets.folders.folder import REPEATED
 from ..._datasets.folders.namesakes import is_tar
 from ..._datasets.folders.roles import ending_of, folders_above
 from ..._datasets.folders.set_files import is_footage
-from ..._datasets.folders.tiff_pages import TIFF_PAGES
 from ..._datasets.formats.archives import read_member
 from ..._datasets.formats.contents import content_at
 from ..._datasets.items.item import VIDEO_SUFFIXES, Item
-from ..._datasets.items.places import ARRAY, parse_part
+from ..._datasets.items.places import ARRAY, PAGE, parse_part
 from ..._video.files import check_readable, state_of
 from ..._video.reels import Reel
 from ...errors import ClipError
@@ -59,7 +58,9 @@ class Sides:
         self._clip_ids = {side: {item.clip_id for item in items} for side, items in placed.items()}
         self.destinations = destinations(examples, placed, reasons)
         self.failed: list[str] = []
-        self._shards = {name: members for name, members in self._files.archives.items() if self._is_shard(name)}
+        self._taken_apart = set(filter(self._is_taken_apart, self._files.footage))
+        whole = {name: members for name, members in self._files.archives.items() if self._taken_apart.isdisjoint(members)}
+        self._shards = {name: members for name, members in whole.items() if self._is_shard(name)}
         self._in_shards = {member for members in self._shards.values() for member in members}
         self._unpacked: dict[str, str] = {}
         self._goals = {name: self._goal(name) for name in (*self._files.places, *self._shards)}
@@ -94,6 +95,9 @@ class Sides:
         root = self._files.root
         if not self._files.subject and REPEATED.fullmatch(root.name):
             yield f"{root.name}: the sides lack the repeats and the words of this name. Split the folder above it."
+        if arrays := sorted(name for name in self._taken_apart if self.destinations[name].sides and not is_footage(name)):
+            names = arrays[0] + f" and {len(arrays) - 1:,} more" * (len(arrays) > 1)
+            yield f"{names}: the rows became image files, without labels. Index your arrays by the numbers in split.csv."
         divided = (self._files.names[clip_id][0] for clip_ids in self._clip_ids.values() for clip_id in clip_ids)
         for folder in sorted({above for name in divided for above in folders_above(name)}):
             if TEST_FOLDER.fullmatch(posixpath.basename(folder)):
@@ -142,6 +146,15 @@ class Sides:
         self.destinations[name] = Destination(frozenset(), f"not placed: {reason}")
         self.failed.append(f"{name}: {reason}")
 
+    def _is_taken_apart(self, name: str) -> bool:
+        """Whether the items of an array or a TIFF stack become files. The whole file would leak to the other side."""
+        clip_ids = set(self._files.footage[name])
+        kinds = {parse_part(self._files.items[clip_id].place.part)[0] for clip_id in clip_ids}
+        is_divided = any(0 < len(clip_ids & own) < len(clip_ids) for own in self._clip_ids.values())
+        if ARRAY in kinds and not self._files.places[name].part:
+            return len(clip_ids) > 1
+        return is_divided and bool(kinds & {ARRAY, PAGE})
+
     def _is_shard(self, name: str) -> bool:
         """Whether a trainer reads an archive as it is. Zips and photos.tar.gz only carry a folder, and are unpacked."""
         return ending_of(name) == ".tar" or (is_tar(name) and bool(re.search(r"\d\.t[^/]*$", name.lower())))
@@ -179,16 +192,13 @@ class Sides:
         check_readable(file)
         items = [self._files.items[clip_id] for clip_id in self._files.footage.get(name, ())]
         own = [item for item in items if item.clip_id in self._clip_ids[side]]
-        if 0 < len(own) < len(items) and TIFF_PAGES in own[0].read_as:  # the whole stack would leak to the other side
+        if name in self._taken_apart:
             for item in own:
                 self._place_pixels(folder, item, side)
         elif name in self._examples.lists or self._files.places[name].part:
             folder.write(goal, self._content(name, side))
         elif name in self._examples.rows and own:
             self._place_rows(folder, name, side)
-        elif any(parse_part(item.place.part)[0] == ARRAY for item in items[1:]):
-            for item in own:
-                self._place_pixels(folder, item, side)
         elif name == "README.md":
             on_side = (other for other, destination in self.destinations.items() if side in destination.sides)
             folder.write(goal, card_for(file.read_bytes(), {self._path_on_side(other) for other in on_side}))

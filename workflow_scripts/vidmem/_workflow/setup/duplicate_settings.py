@@ -25,8 +25,8 @@ from .folder_audit import (
     training_sources,
     with_source_keys,
 )
-from .given_paths import is_dataset, no_set_error
-from .given_sets import GivenSet
+from .given_paths import file_around, is_dataset, no_set_error
+from .given_sets import GivenSet, real_set
 
 FILES_PER_SHARD, MAX_SHARDS = 2000, 1024
 MAX_EXACT_FILES = 20_000
@@ -61,11 +61,13 @@ def write_settings(given: argparse.Namespace) -> Path:
     Raises:
         VidmemError: no such folder, or the results of this name are of other folders.
     """
-    folders = {name: Path(one) for name, one in (("training", given.subject), ("held-out", given.against)) if one}
+    named = {name: Path(one) for name, one in (("training", given.subject), ("held-out", given.against)) if one}
+    sets = {name: real_set(str(path)) if file_around(path) else GivenSet(path) for name, path in named.items()}
+    folders = {name: one.path for name, one in sets.items()}
     for folder in folders.values():
         if not is_dataset(folder):
             raise no_set_error(folder, "a folder, an archive or a list of videos or images")
-    name = given.name or "-".join([*(folder.resolve().name for folder in folders.values()), "duplicates"])
+    name = given.name or "-".join([*(one.name or one.path.resolve().name for one in sets.values()), "duplicates"])
     file = Path("results", name_of(name), "duplicates.yaml")
     stored = yaml.safe_load(file.read_text(encoding="utf-8")) if file.is_file() else {}
     former = {source["name"]: source for source in stored.get("corpora", {}).get("training", {}).get("sources", ())}
@@ -74,7 +76,7 @@ def write_settings(given: argparse.Namespace) -> Path:
         raise VidmemError("a new name for other folders", "other results", str(file.parent), "add --name NAME")
     keys = argparse.Namespace(**vars(given), grid=None, held_out_levels=given.against_levels)
     settings = settings_of_sides(
-        file.parent.name, {side: reading_keys(GivenSet(one), keys, former.get(side, {}), side) for side, one in folders.items()}
+        file.parent.name, {side: reading_keys(one, keys, former.get(side, {}), side) for side, one in sets.items()}
     )
     for source in settings["corpora"]["training"]["sources"]:
         source["path"] = paths[source["name"]]

@@ -2,12 +2,17 @@
 
 from __future__ import annotations
 
+import glob
 import os
 from pathlib import Path
 
+from ..._base.text import on_one_line
+from ..._datasets.arrays.sides import array_name
 from ..._datasets.folders.episode_lists import is_episode_list
-from ..._datasets.folders.tree import is_packed
+from ..._datasets.folders.tree import is_packed, matcher
 from ..._datasets.folders.unread_files import remedy_of
+from ..._datasets.items.places import ARRAY, parse_part
+from ..._datasets.own_layouts import list_folder
 from ..._datasets.trainers.name_parts import FOOTAGE_SUFFIXES
 from ...errors import VidmemError
 
@@ -36,7 +41,28 @@ def is_footage(path: Path) -> bool:
 
 def may_hold_items(path: Path) -> bool:
     """Whether a file has images or videos, be it in a format that is not read."""
-    return is_footage(path) or is_folder(path) or bool(remedy_of(path.name))
+    return is_footage(path) or is_folder(path) or bool(remedy_of(path.name) or file_around(path))
+
+
+def file_around(path: Path) -> Path | None:
+    """The file of arrays or the archive into which a path such as mnist.npz/x_test leads; None for any other path."""
+    return next((file for file in path.parents if os.path.isfile(file) and is_packed(file)), None)
+
+
+def part_of_file(path: Path, file: Path) -> str:
+    """The pattern of the key `only` for a path and its file_around. Raises VidmemError if the file has no such part."""
+    source = {"name": "", "kind": "folder", "path": str(file), "split": "member", "captions": "none", "include": [file.name]}
+    parts = set()
+    for item in list_folder(source):
+        kind, *values = parse_part(item.place.part)
+        name = array_name(item.name).partition("/")[2]
+        parts.add(name or (values[1] if kind == ARRAY else ""))
+    wanted = path.relative_to(file).as_posix()
+    for pattern in (glob.escape(wanted), wanted):
+        if any(map(matcher([f"/{pattern}"]), parts - {""})):
+            return pattern
+    known = on_one_line(", ".join(sorted(parts - {""})), 200)
+    raise VidmemError("an array of images", wanted, str(file), f"it has {known}" if known else "name the file alone")
 
 
 def no_set_error(path: Path, expected: str = "a folder of videos or images") -> VidmemError:

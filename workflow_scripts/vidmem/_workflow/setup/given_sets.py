@@ -18,7 +18,7 @@ from ..._base.machine.system import relative
 from ..._base.text import short_name, some
 from ..._datasets.folders.named_files import CAPTION_LIST, matching_paths
 from ...errors import VidmemError
-from .given_paths import is_footage, is_list, may_hold_items, no_set_error
+from .given_paths import file_around, is_footage, is_list, may_hold_items, no_set_error, part_of_file
 from .path_words import SEPARATOR, expanded
 
 MAX_STORED_NAMES = 100
@@ -110,6 +110,10 @@ def _models_of(paths: Sequence[Path]) -> list[GivenSet]:
 
 
 def _one_set(paths: Sequence[Path]) -> GivenSet:
+    if file := next(filter(None, (file_around(path) for path in paths if not os.path.lexists(path))), None):
+        if not all(file in path.parents for path in paths):
+            raise VidmemError("arrays of one file", f"{file} among other paths", os.getcwd(), "name the files, and --exclude")
+        return GivenSet(file, tuple(part_of_file(path, file) for path in paths), f"{file.stem}-{paths[0].name}")
     if len(paths) == 1 and not is_footage(paths[0]):
         return GivenSet(paths[0])
     try:

@@ -11,6 +11,7 @@ import re
 from collections.abc import Collection, Sequence
 from functools import cache
 from itertools import takewhile
+from pathlib import Path
 
 from ..._base.code_location import workflow_folder
 from ..._base.machine.system import relative
@@ -73,4 +74,5 @@ def _rule_names() -> frozenset[str]:
 
 def expanded(word: str) -> list[str]:
     """The path of this name, or else those that it matches as a pattern. The shells of Windows expand none."""
-    return [word] if os.path.lexists(word) else sorted(glob.glob(os.path.expanduser(word), recursive=True))
+    is_there = os.path.lexists(word) or any(map(os.path.isfile, Path(word).parents))  # mnist.npz/x_test
+    return [word] if is_there else sorted(glob.glob(os.path.expanduser(word), recursive=True))

@@ -29,6 +29,7 @@ from ..._datasets.listing import listed_items
 from ..._datasets.own_layouts import PATH
 from ..._datasets.samples.listing import as_source, is_folder, list_made
 from ...errors import VidmemError
+from .shared_arrays import Claims, claims_of, lost_arrays, names_a_part
 
 FOOTAGE = IMAGE_SUFFIXES | VIDEO_SUFFIXES
 SIDES = ("training data", "held-out data", "samples")
@@ -112,9 +113,28 @@ class _Side:
             theirs -= {file for file, lists in self.cut.items() if file in other.cut and lists.isdisjoint(other.cut[file])}
         return {name for name, file in self.files.items() if file in theirs}
 
+    @cached_property
+    def claims(self) -> Claims:
+        """See claims_of."""
+        return claims_of(self.keys, self.files)
+
+    def divided_with(self, other: _Side) -> tuple[set[str], set[str]]:
+        """Names of the shared files whose arrays are divided between two sides, and of the arrays that the other keeps."""
+        if self.is_list or other.is_list:
+            return set(), set()
+        is_one_set = self.root == other.root and self.keys.get("only") == other.keys.get("only")
+        # A file of samples inside the training folder is no training data, even if it has real images, too.
+        has_file = any(names_a_part(one.keys) or (one.root.is_file() and self.rank + other.rank == 1) for one in (self, other))
+        shared = self.shared_with(other) if is_one_set or has_file else set()
+        lost = lost_arrays(self.claims, other.claims, {self.files[name] for name in shared}) if shared else None
+        if lost is None:
+            return set(), set()
+        packed = {file for file, _ in (*self.claims, *other.claims)}
+        return {name for name in shared if self.files[name] in packed}, lost
+
     def lost_to(self, other: _Side) -> set[str]:
         """Names of the files that the other side keeps. No line of a list is lost: somebody wrote it."""
-        shared = set() if self.is_list else self.shared_with(other)
+        shared = set() if self.is_list else self.shared_with(other) - self.divided_with(other)[0]
         if not other.is_list:
             return {name for name in shared if other.claim(self.files[name]) > self.claim(self.files[name])}
         if other.rank != 2 or not shared:
@@ -157,6 +177,9 @@ def settle(config: Config) -> tuple[Added, list[str]]:
             where = repr(names[0]) + f" and {len(names) - 1:,} more" * (len(names) > 1)
             count = sum(map(side.is_footage, lost))
             notices.append(f"Left out of the {SIDES[side.rank]} ({side.path}): {where}. {count:,} files there are {keeper}.")
+        if arrays := sorted({array for other in losses for array in side.divided_with(other)[1]}):
+            earlier = (side.keys | added.get(name, {})).get("exclude", ())
+            added[name] = {"exclude": [*earlier, *(f"/{glob.escape(one)}" for one in arrays)]}
         for other in losses if side.is_list and side.rank == 2 else ():
             if both := sorted(other.shared_with(side) - other.lost_to(side)):
                 told = f"{len(both):,} files of the {SIDES[other.rank]} ({other.path}), such as {both[0]!r}"
