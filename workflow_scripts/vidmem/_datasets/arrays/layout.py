@@ -88,6 +88,8 @@ def find_layout(stored: StoredArray, sequences: str) -> Layout | None:
     if stored.dtype.kind not in "buif":
         return None
     if len(shape) <= 2:
+        if layout and is_smooth(stored.read(), -1) and not shows_pictures(stored.read(), layout):
+            layout = None  # pixels, but in another order
         return _unfolded(stored.read()) or _grey_image(stored.read()) or layout
     if layout is None and len(shape) == 4 and shape[1] >= FEWEST_GREY_FRAMES and min(shape[2:]) >= SIDE:
         layout = Layout("NTHW", shape) if is_smooth(stored.read(), 2, 3) else None

@@ -154,7 +154,7 @@ class ArrayFiles:
         names = [(self._tree.name(path), batch.key) for path, batch in found]
         unread = [path / key for path, survey in self._surveys.items() for key in survey.get("unread", [""])]
         sides = sides_of(names, self._source, [*map(self._tree.name, (*self._footage.values(), *unread))])
-        ranges = {}
+        ranges: dict[int, ValueRange] = {}
         for is_left_out in {bool(side.problem) for side in sides}:  # the other side may have another range
             own = {number: found[number][1] for number, side in enumerate(sides) if bool(side.problem) == is_left_out}
             counts = [batch.items * batch.frames for batch in own.values()]
