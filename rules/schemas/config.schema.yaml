@@ -230,6 +230,11 @@ $defs:
     type: number
     exclusiveMinimum: 0
     maximum: 1000
+  every_frame:
+    description: >-
+      Whether every frame of image sequences and arrays is searched, and not one in a second. By default it is if the other
+      side consists of images.
+    type: boolean
   transparency:
     description: Background of transparent pixels, white by default. stored keeps the hidden colours.
     enum: [white, black, stored]

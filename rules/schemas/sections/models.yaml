@@ -268,6 +268,7 @@ $defs:
         items: {type: string, minLength: 1}
       sequences: {expert: true, $ref: "#/$defs/sequences"}
       frame_rate: {expert: true, $ref: "#/$defs/frame_rate"}
+      every_frame: {expert: true, $ref: "#/$defs/every_frame"}
       transparency: {expert: true, $ref: "#/$defs/transparency"}
       levels: {expert: true, $ref: "#/$defs/levels"}
       caption_lines: {expert: true, $ref: "#/$defs/caption_lines"}

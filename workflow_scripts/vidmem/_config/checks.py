@@ -158,6 +158,7 @@ def check_sources(config: Config, schema: Config) -> None:
 OF_FOLDERS = (
     "sequences",
     "frame_rate",
+    "every_frame",
     "caption_lines",
     "caption_extension",
     "repeats",

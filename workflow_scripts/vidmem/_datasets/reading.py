@@ -89,6 +89,7 @@ class Wanted:
         max_damaged: a clip with a larger share of damaged frames is undecodable, 0 to 1.
         look: how transparency and levels of more than 8 bits are read.
         with_frames: false where only the row of a clip is needed.
+        every_frame: whether each frame of a stack is a keyframe; see is_stack.
     """
 
     frames: int
@@ -99,6 +100,7 @@ class Wanted:
     max_damaged: float = 1.0
     look: Look = USUAL
     with_frames: bool = True
+    every_frame: bool = False
 
 
 def read_item(item: Item, *wanted: Any, **named: Any) -> ClipRecord:
@@ -241,7 +243,8 @@ def _own_file(item: Item) -> str:
 def wanted_of(corpus: dict, source: dict) -> Wanted:
     """What the clips of a source are to be, as the configuration of its corpus says."""
     about = (corpus["frames"], tuple(corpus["size"]), source["fps"], source["fit"])
-    return Wanted(*about, corpus["min_information"], corpus.get("max_damaged", 1.0), Look.of(source))
+    limits = corpus["min_information"], corpus.get("max_damaged", 1.0)
+    return Wanted(*about, *limits, Look.of(source), every_frame=source.get("every_frame", False))
 
 
 def _row(name: str, item: Item, record: ClipRecord, first: int) -> dict:

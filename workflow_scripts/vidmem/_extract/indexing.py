@@ -24,6 +24,7 @@ from .._base.store import ArrayWriter, save_table
 from .._config.coverage import LONGEST_VIDEO_S
 from .._config.first_pass import SMALL_PRESET
 from .._datasets.items.item import Item
+from .._datasets.items.places import is_stack
 from .._datasets.reading import Wanted, failed_record
 from .._datasets.recording import SLACK_S, Recording
 from .._video.frames import fit_frames
@@ -158,13 +159,14 @@ class Companion:
 
 def index_video(
     recording: Recording, describe: Describer, sample: bool, longest_s: float = LONGEST_VIDEO_S,
-    companion: Companion | None = None, threads: int = 1,
+    companion: Companion | None = None, threads: int = 1, every_frame: bool = False,
 ) -> Features:  # fmt: skip
     """Decode a video once and embed its keyframes, unless the cache has them. The recording then knows its length.
 
     Args:
         sample: whether it is looked up, and so gets at least four keyframes.
         threads: with more than one, the network runs while further frames are decoded.
+        every_frame: whether all frames are keyframes.
 
     Raises:
         ClipError: it cannot be read, or has no frame that is whole.
@@ -188,12 +190,12 @@ def index_video(
             parts = [cut_region(frame, indexed_part(frame, recording.size, recording.fit)) for _, frame in batch]
             return [number for number, _ in batch], describe(parts, recording.size)
 
-        chosen = keyframes(undamaged(), spacing(recording.fps, expected if sample else 0))
+        chosen = keyframes(undamaged(), 1 if every_frame else spacing(recording.fps, expected if sample else 0))
         if not (batches := [*in_order(described, iter(lambda: [*islice(chosen, KEYFRAMES_AT_ONCE)], []), min(threads, 2))]):
             raise ClipError("undecodable", f"{damaged} of {count} frames are damaged")
         return count, *map(np.concatenate, zip(*batches)), damaged, seconds
 
-    count, *found = Entry(recording.key, lambda: describe.key(), sample, longest_s).get(compute)
+    count, *found = Entry(recording.key, lambda: describe.key(), sample, longest_s, every_frame).get(compute)
     return Features(replace(recording, frames=count), *found)
 
 
@@ -248,7 +250,13 @@ def indexed_rows(
         with decoding_once():
             row = row() if callable(row) else row
             index = partial(
-                index_video, describe=describe, sample=sample, longest_s=longest_s, companion=beside, threads=threads
+                index_video,
+                describe=describe,
+                sample=sample,
+                longest_s=longest_s,
+                companion=beside,
+                threads=threads,
+                every_frame=wanted.every_frame and is_stack(item.place.part),
             )
             found, video = _indexed_row(row, item, wanted, sample, longest_s, index)
         return item, row["count"], found, video and beside.added_to(video)

@@ -20,6 +20,7 @@ from .._config.coverage import is_whole, why_not_whole
 from .._config.first_pass import has_first_pass, stored_estimator, stored_preset
 from .._datasets.folders.embedding_files import EMBEDDED_IMAGES
 from .._datasets.folders.logged_samples import EVENT_FILES
+from .._datasets.folders.sequences import EVERY_FRAME
 from .._datasets.folders.set_files import has_own_files
 from .._datasets.folders.tiff_pages import TIFF_PAGES
 from .._datasets.items.item import UNREAD, UNREAD_ARRAYS, Item
@@ -59,7 +60,7 @@ def coverage_of(run: Results, name: str) -> dict[str, Any]:
         generated = _of_windows(
             ClipShards.of(samples), lambda ids: (one.item for one in list_made(name, model) if one.item.clip_id in ids)
         )
-    generated |= _unread([samples]) | _excluded([model]) | unsplit_sheets(samples)
+    generated |= unread_keys([samples]) | _excluded([model]) | unsplit_sheets(samples)
     generated |= named_sample_arrays(name, model, samples)
     return real | {"generated": generated} | _how_compared(run, corpus) | part_key(run, corpus)
 
@@ -74,7 +75,7 @@ def _of_corpus(run: Results, corpus: str) -> dict[str, Any]:
     shards = run.clip_shards(f"corpus-{corpus}")
     sources = run.settings["corpora"][corpus]["sources"]
     training = (clips[clips["split"].isin(REFERENCE_SPLITS)] for clips in shards.each("split", "reason", "provenance"))
-    absent = _unread(training) | _excluded(source for source in sources if source["split"] != "heldout")
+    absent = unread_keys(training) | _excluded(source for source in sources if source["split"] != "heldout")
     if any(map(has_own_files, sources)):
         absent |= named_training_arrays(shards.each("split", "reason", "provenance"))
     if is_whole(run.settings):
@@ -219,7 +220,7 @@ def unsplit_sheets(samples: pd.DataFrame) -> dict[str, Any]:
 
 
 def _marks(parts: Iterable[pd.DataFrame], entries: Iterable[Mapping[str, Any]]) -> list[str]:
-    found = {"exclude" for keys in entries if keys.get("exclude")}
+    found = {key for keys in entries for key in ("exclude", EVERY_FRAME) if keys.get(key)}
     for clips in parts:
         marked = clips.loc[clips["provenance"].str.contains('"read_as": [', regex=False), "provenance"]
         found |= {mark for provenance in marked for mark in json.loads(provenance).get("read_as", ())}
@@ -232,7 +233,8 @@ def unread_rows(clips: pd.DataFrame) -> pd.DataFrame:
     return clips[clips["reason"].str.startswith(UNREAD) | clips["reason"].str.contains(FURTHER_IMAGES, regex=False)]
 
 
-def _unread(parts: Iterable[pd.DataFrame]) -> dict[str, Any]:
+def unread_keys(parts: Iterable[pd.DataFrame]) -> dict[str, Any]:
+    """The keys of a side on its files that may hold images and were not read; {} for none."""
     files: list[tuple[str, str]] = []
     n_unread = 0
     n_containers = 0

@@ -51,6 +51,8 @@ PHOTOGRAPHS = "photographs"
 FEW_IMAGES = "few_numbered_images"
 KEPT_APART = {SITTING: PHOTOGRAPHS, EITHER: FEW_IMAGES}
 """Marks of the images that resemble frames and stay images, in Item.read_as."""
+EVERY_FRAME = "every_frame"
+"""Key of a source or a model: each frame of its stacks is read and embedded. A verdict names it under `read_as`."""
 
 
 def numbered_runs(images: Iterable[Path], fewest: int = FEWEST) -> list[tuple[list[Path], float]]:
@@ -66,7 +68,8 @@ def numbered_runs(images: Iterable[Path], fewest: int = FEWEST) -> list[tuple[li
 def rate_of(source: Mapping[str, Any], count: int, step: float, how: int) -> float:
     """Rate of so many frames in Hz: the stated one, else FILM_HZ, else the sampling rate, at which every frame is read."""
     sampled = source.get("fps", 8)
-    guessed = max(sampled, FILM_HZ / max(1, step)) if how == SMOOTH and count >= FILM_HZ else sampled
+    is_film = how == SMOOTH and count >= FILM_HZ and not source.get(EVERY_FRAME)
+    guessed = max(sampled, FILM_HZ / max(1, step)) if is_film else sampled
     return float(source.get("frame_rate", guessed))
 
 

@@ -60,6 +60,18 @@ def parse_part(part: str) -> list[Any]:
     return json.loads(part) if part.startswith('["') else [""]
 
 
+def is_stack(part: str) -> bool:
+    """Whether a part is a video of numbered images or of an array. Its frames may also be the slices of a volume."""
+    kind, *values = parse_part(part)
+    return kind in (FRAMES, ARRAY) and bool(values[0])
+
+
+def is_joined(part: str) -> bool:
+    """Whether a part is a stack whose frames `sequences: never` would list as images."""
+    kind, *values = parse_part(part)
+    return kind == FRAMES or (kind == ARRAY and values[2] < 0)
+
+
 def numbered(name: str) -> tuple[tuple[str, str], int] | None:
     """What the paths of the frames of one video share, and the number of this one; None for a name without a number.
 

@@ -92,4 +92,4 @@ def wanted_of_model(model: dict) -> Wanted:
     from ..reading import Wanted
 
     about = model["frames"], tuple(model["size"]), model["fps"], model["fit"]
-    return Wanted(*about, max_damaged=model["max_damaged"], look=Look.of(model))
+    return Wanted(*about, max_damaged=model["max_damaged"], look=Look.of(model), every_frame=model.get("every_frame", False))

@@ -128,6 +128,7 @@ def folder_lines(title: str, keys: Config, items: Sequence[Item], caption: str, 
     lines = {
         "only": ", ".join(_first([_path(pattern) for pattern in keys.get("only", ())])),
         "read as": "; ".join([*_guesses(read, videos, caption), *_ranges(read), *_looks(images, Look.of(keys))]),
+        "searched": "every frame of numbered images and arrays (every_frame)" * bool(keys.get("every_frame")),
         "not split": ", ".join(_first([_path(pattern) for pattern in keys.get("unsplit", ())])),
         "left out": ", ".join(_first([_path(pattern) for pattern in keys.get("exclude", ())])),
         "held out by name": _arrays([item for item in read if TEST_ARRAYS in item.read_as]),

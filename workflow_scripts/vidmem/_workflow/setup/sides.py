@@ -22,6 +22,7 @@ from ..._datasets.folders.episode_lists import is_episode_list
 from ..._datasets.folders.folder import Folder
 from ..._datasets.folders.folder_segments import FolderSegments
 from ..._datasets.folders.named_files import walk_source
+from ..._datasets.folders.sequences import EVERY_FRAME
 from ..._datasets.folders.tree import is_packed, matcher
 from ..._datasets.items.guesses import Guesses
 from ..._datasets.items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Place, names_image
@@ -30,6 +31,7 @@ from ..._datasets.own_layouts import PATH
 from ..._datasets.samples.listing import as_source, is_folder, list_made
 from ...errors import VidmemError
 from .shared_arrays import Claims, claims_of, lost_arrays, names_a_part
+from .stacks import searched_by_frame
 
 FOOTAGE = IMAGE_SUFFIXES | VIDEO_SUFFIXES
 SIDES = ("training data", "held-out data", "samples")
@@ -192,6 +194,9 @@ def settle(config: Config) -> tuple[Added, list[str]]:
             sources = [kept[other] for other, (own, one) in sides.items() if own == corpus and one.rank == 0]
             if whole := copied_collages(name, kept[name], sources) if sources else []:
                 added.setdefault(name, {})["unsplit"] = whole
+    for corpus in config["corpora"]:
+        for name in searched_by_frame(config, corpus, {name: kept[name] for name in kept if sides[name][0] == corpus}):
+            added.setdefault(name, {})[EVERY_FRAME] = True
     return added, notices
 
 
