@@ -14,6 +14,7 @@ from .._base.store import stacked
 from .._calibrate.calibration import by_negative
 from .._calibrate.scenes import is_duplicate
 from .._calibrate.threshold_choice import negatives_of
+from .._datasets.side_rows import is_clip
 from .._metrics.registry import GSSCD
 from .._verify.grades import LEFT_OUT
 from .results import Results
@@ -48,7 +49,9 @@ def _unseen_clips(run: Results, corpus: str) -> Unseen:
     clips = run.clip_shards(name)
     scores = run.scores(name)
     calibration = run.scores(f"calibration-{corpus}")
-    held_out = clips.held_out
+    is_item = is_clip(clips.held_out)
+    held_out = clips.held_out[is_item]
+    scores = scores[~scores["clip_id"].isin(clips.held_out.loc[~is_item, "clip_id"])]
     held_out_scores = scores[scores["clip_id"].isin(held_out["clip_id"])]
 
     if run.files(f"verified/{name}/*.parquet"):

@@ -15,25 +15,12 @@ import pandas as pd
 from .._base.clip_table import is_usable
 from .._base.packed import PackedSort
 from .._base.store import load_table
-from .._datasets.folders.folder import SIDE_FILES
-from .._datasets.listing import REPEATS
-from .._video.decode import FEWER, FIRST_ONLY
+from .._datasets.side_rows import is_clip
 from ..errors import VidmemError
 from .notes import unusable_notes
 
-NO_CLIPS = (FEWER, FIRST_ONLY, REPEATS, *SIDE_FILES)
-"""How the reasons of rows begin that are no clips of their own."""
 LONGEST_CAUSE = 240
 """Letters of a cause. A user's list may state a reason of any length."""
-
-
-def is_clip(clips: pd.DataFrame) -> pd.Series:
-    """Whether each row is a clip of its own; bool by row.
-
-    Some skipped rows are none: windows that a short video lacks, repeated lines, previews, masks, and files that are no
-    footage by their names.
-    """
-    return (clips["status"] != "skipped") | ~clips["reason"].str.startswith(NO_CLIPS)
 
 
 def clips_to_compare(clips: pd.DataFrame) -> dict[str, int]:

@@ -16,6 +16,7 @@ from .._base.packed import PackedSort
 from .._base.shards import load_shards
 from .._base.store import append_csv, save_table_parts, stacked, writing
 from .._datasets.samples.provenance import file_of
+from .._datasets.side_rows import is_clip
 from .._decide.results import Results
 from .._extract.clip_features import ClipFeatures, open_features
 from .._metrics.motion_comparison import verdict_filter
@@ -23,7 +24,6 @@ from .._metrics.motion_rule import MotionRule
 from .._metrics.registry import KINDS, OWN, REGIONS
 from .._pipeline.decide import findings_of
 from .._search.exact_motion import why_left_out
-from .clip_counts import is_clip
 from .match_rows import training_file
 
 ABOUT = ["clip_id", "corpus", "source", "split", "file", "start_s", "caption", "copies", "status", "reason"]

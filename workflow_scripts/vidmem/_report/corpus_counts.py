@@ -6,15 +6,16 @@ from collections import Counter
 
 from .._base.clip_shards import ClipShards
 from .._base.clip_table import REFERENCE_SPLITS, usable
+from .._datasets.side_rows import is_clip
 from .._decide.results import Results
-from .clip_counts import Unusable, clips_to_compare, is_clip
+from .clip_counts import Unusable, clips_to_compare
 
 MAX_LISTED_ITEMS = 100_000
 """Items of a corpus up to which the page and corpus_status.csv may have a row for each."""
 
 
 class CorpusCounts:
-    """The counts of a corpus.
+    """The counts of a corpus. Side files, such as labels and weights, enter none of them; see is_clip.
 
     Attributes:
         n_rows: of its clip table.
@@ -32,15 +33,16 @@ class CorpusCounts:
         self.has_only_stills = True
         statuses = Counter[str]()
         unusable = {"training": Unusable(), "held_out": Unusable()}
-        for clips in shards.each("split", "status", "reason", "provenance", "count", "copies"):
+        for rows in shards.each("split", "status", "reason", "provenance", "count", "copies"):
+            clips = rows[is_clip(rows)]
             training = clips[clips["split"].isin(REFERENCE_SPLITS)]
             self.n_rows += len(clips)
             self.copies.update(training["copies"].tolist())
             self.n_training_videos += int((usable(training)["count"] > 1).sum())
             self.has_only_stills &= bool((usable(clips)["count"] == 1).all())
             statuses.update(clips_to_compare(training))
-            unusable["training"].add(training[is_clip(training)])
-            unusable["held_out"].add(clips[is_clip(clips) & (clips["split"] == "heldout")])
+            unusable["training"].add(training)
+            unusable["held_out"].add(clips[clips["split"] == "heldout"])
         self.training = dict(sorted(statuses.items()))
         self.n_training_read = statuses["ok"]
         self.unusable = {side: counted.key() for side, counted in unusable.items()}

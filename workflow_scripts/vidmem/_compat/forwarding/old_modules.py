@@ -8,7 +8,7 @@ PREFIX = "vidmem."
 MOVED = {
     "_api.arguments": "_cli.arguments",
     "analysis._content": "_report.content_answer",
-    "analysis._coverage": "_report.coverage _report.clip_counts",
+    "analysis._coverage": "_report.coverage _report.clip_counts _datasets.side_rows",
     "analysis._decisions": "_decide.review",
     "analysis._duplicates": "_duplicates.answer",
     "analysis._grades": "_verify.grades",

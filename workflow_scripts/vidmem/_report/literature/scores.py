@@ -7,6 +7,7 @@ import pandas as pd
 from ..._base.store import stacked
 from ..._calibrate.negatives import MATCHES_PER_EXCERPT
 from ..._config.audit import Audit
+from ..._datasets.side_rows import is_clip
 from ..._decide.results import Results
 from ..._metrics.registry import GSSCD, metric_of
 from ..._pipeline.real_items import excerpts_of
@@ -43,7 +44,8 @@ def real_scores(run: Results, corpus: str) -> dict[str, pd.Series]:
             items, rough = _search_stored(run, corpus)
             is_version = rough["query"].map(sources.of) == rough["reference"].map(sources.of)
             matches = stacked([matches, rough[is_version | ~rough["query"].isin(matches["query"])]])
-    sets = {HELD_OUT: run.clip_shards(f"corpus-{corpus}").held_out, TRAINING: items[items["kind"] == LEFT_OUT]}
+    held_out = run.clip_shards(f"corpus-{corpus}").held_out
+    sets = {HELD_OUT: held_out[is_clip(held_out)], TRAINING: items[items["kind"] == LEFT_OUT]}
     return {name: _best(matches).reindex(of_set["clip_id"]) for name, of_set in sets.items() if len(of_set)}
 
 
