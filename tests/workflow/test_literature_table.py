@@ -7,7 +7,7 @@ from PIL import Image
 
 from forked_snakemake import command
 from long_videos import seconds, write
-from slow_literature import counts_for_carlini, counts_for_f_mem, sorted_distances
+from slow_literature import counts_for_carlini, counts_for_f_mem, n_distinct, sorted_distances
 from workflow_helpers import SMOKE
 
 FOLDERS = ["--training", "training", "--generated", "samples", "--held-out", "held-out", "--sequences", "never"]
@@ -58,6 +58,9 @@ def counts(table):
 )
 def test_samples_steps_and_real_items_have_the_numbers_of_the_reference(tmp_path, sets, settings):
     (tmp_path / "samples/mine_000200_08_20260102120000.png").write_bytes(b"broken")
+    for side in sets:
+        (tmp_path / side / "dataset.json").write_text('{"labels": null}')
+    (tmp_path / "training/more.7z").write_bytes(b"7z\xbc\xaf\x27\x1c" + bytes(9000))
     table, told = literature(tmp_path, *settings)
     assert list(table["set"]) == ["samples"] * 3 + ["held-out", "training"]
     assert list(table["step"].dropna()) == [100, 200]
@@ -66,6 +69,11 @@ def test_samples_steps_and_real_items_have_the_numbers_of_the_reference(tmp_path
     assert list(table["f_mem_count"][3:]) == [1, 2]
     assert table.loc[4, "sscd_p95"] < 0.99  # no training image has met itself
     assert set(table["pixels"]) == {"24 x 24"}
+    distinct = n_distinct(counts_for_carlini, sets["samples"], sets["training"])
+    assert list(table["carlini_distinct"]) == [distinct, 0, distinct, 1, 1]
+    assert all("Distinct" in (tmp_path / f"results/samples/literature.{kind}").read_text() for kind in ("txt", "md", "tex"))
+    assert (set(table["n_training_unread"]), list(table["n_not_compared"])) == ({1}, [1, 0, 1, 0, 0])
+    assert "more.7z may hold training data" in told
     assert "1 of 17 were not compared" in told
     assert not (tmp_path / "results/samples/verdict.json").exists()
 

@@ -1,5 +1,6 @@
 """The numbers of other papers against slow references, at their limits, and on bad input."""
 
+import pickle
 import statistics
 import tracemalloc
 
@@ -7,7 +8,7 @@ import numpy as np
 import pytest
 from PIL import Image
 
-from slow_literature import counts_for_carlini, counts_for_f_mem, sorted_distances
+from slow_literature import counts_for_carlini, counts_for_f_mem, n_distinct, sorted_distances
 from vidmem import VidmemError
 from vidmem._metrics import pixel_distances
 from vidmem.metrics import carlini_rate, dataset_similarity, f_mem
@@ -30,6 +31,25 @@ def test_both_rules_equal_the_reference_at_any_block_size(monkeypatch, seed, blo
     assert carlini_rate(samples, training).ratios == pytest.approx([one[0] / statistics.mean(one[:50]) for one in expected])
     assert 0 < f_mem(samples, training).rate == np.mean([*map(counts_for_f_mem, expected)])
     assert 1 > carlini_rate(samples, training).rate == np.mean([*map(counts_for_carlini, expected)])
+
+
+@pytest.mark.parametrize(("block", "scale"), [(1, 1), (7, 1 / 255), (2048, 1)])
+def test_a_training_image_counts_once_however_often_it_is_copied_or_repeated(monkeypatch, block, scale):
+    monkeypatch.setattr(pixel_distances, "IMAGES_PER_BLOCK", block)
+    samples, training = (side * scale for side in images(block))
+    samples = np.concatenate([samples, training[[0, 1, 1, 30]]])
+    training[60:63] = training[:3]
+    for rule, counts in ((f_mem, counts_for_f_mem), (carlini_rate, counts_for_carlini)):
+        assert rule(samples, training).n_distinct == n_distinct(counts, samples, training) > 0
+        assert rule(training, training, leave_one_out=True).n_distinct == 3
+    found = carlini_rate(samples, training)
+    assert found.n_distinct == round(found.rate * len(samples)) - 3
+
+
+def test_the_result_still_unpacks_to_two_values_and_can_be_pickled():
+    found = carlini_rate(*images(0))
+    rate, ratios = found
+    assert (rate, len(ratios), pickle.loads(pickle.dumps(found)).n_distinct) == (found.rate, 20, round(20 * rate))
 
 
 def test_the_form_order_and_scale_of_the_images_do_not_matter():

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import warnings
 from collections.abc import Iterable
 from typing import Any, NamedTuple
 
@@ -9,17 +10,29 @@ import numpy as np
 
 from ..errors import VidmemError
 from .content import UNIT_TOLERANCE
-from .pixel_distances import nearest_distances
+from .pixel_distances import Neighbours, as_samples, find_neighbours
+from .pixel_scales import ScaleProbe, find_mismatch
 
 SIMILARITY_PERCENTILE = 95
 SIMILARITY_THRESHOLD = 0.5
 
 
-class PixelRate(NamedTuple):
-    """The fraction of samples that a pixel rule counts, 0 to 1, and the ratio of distances of each sample, float [N]."""
-
+class _RateAndRatios(NamedTuple):
     rate: float
     ratios: np.ndarray
+
+
+class PixelRate(_RateAndRatios):
+    """What a pixel rule counts. It unpacks to `rate` and `ratios`.
+
+    Attributes:
+        rate: the fraction of samples that count, 0 to 1; NaN if the two sides have different scales.
+        ratios: the ratio of distances of each sample, float [N].
+        n_distinct: the number of distinct training images that are nearest to the samples that count; None without a rate.
+            Training images with identical pixels count once.
+    """
+
+    n_distinct: int | None = None
 
 
 class DatasetSimilarity(NamedTuple):
@@ -40,21 +53,25 @@ class PixelRule(NamedTuple):
     last: int
     limit: float
 
-    def is_defined(self, distances: np.ndarray) -> bool:
-        """Whether every sample has enough neighbours; see nearest_distances."""
-        return bool(np.isfinite(distances[:, self.last - 1]).all())
+    def is_defined(self, neighbours: Neighbours) -> np.ndarray:
+        """Whether each sample has enough neighbours, bool [N]."""
+        return np.isfinite(neighbours.distances[:, self.last - 1])
 
-    def apply(self, distances: np.ndarray) -> PixelRate:
+    def apply(self, neighbours: Neighbours) -> PixelRate:
         """The ratio 0 / 0 is NaN, and does not count, as in the code of Gu et al. and of Bonnaire et al."""
+        distances = neighbours.distances
         with np.errstate(invalid="ignore"):
             ratios = distances[:, 0] / distances[:, self.first - 1 : self.last].mean(axis=1)
-        return PixelRate(float(np.mean(ratios < self.limit)), ratios)
+        counts = ratios < self.limit
+        found = PixelRate(float(counts.mean()), ratios)
+        found.n_distinct = len(np.unique(neighbours.hashes[counts]))
+        return found
 
 
 PIXEL_RULES = {"f_mem": PixelRule(first=2, last=2, limit=1 / 3), "carlini": PixelRule(first=1, last=50, limit=0.5)}
 
 
-def f_mem(samples: Any, training: Iterable[Any], *, leave_one_out: bool = False) -> PixelRate:
+def f_mem(samples: Any, training: Iterable[Any], *, leave_one_out: bool = False, check_scale: bool = True) -> PixelRate:
     """The fraction of samples whose nearest training image in pixels is under a third as far as the second.
 
     The distance is Euclidean, as in the code of Gu et al. 2023 and of Bonnaire et al. 2025. A copy of an image that is twice
@@ -65,6 +82,8 @@ def f_mem(samples: Any, training: Iterable[Any], *, leave_one_out: bool = False)
         training: images of the same shape, order of channels and range of values, or batches of them.
             It is read once and need not fit into memory, so it may be a generator or a memory-mapped array.
         leave_one_out: whether the samples are training images themselves, as for a baseline. None is then its own neighbour.
+        check_scale: whether to warn if the values show different scales, such as -1 to 1 beside standardized images.
+            Where that is clear, the rate and the ratios are NaN.
 
     Raises:
         VidmemError: no samples, too few training images, several shapes, integers beside floats, or values that are not finite.
@@ -72,19 +91,19 @@ def f_mem(samples: Any, training: Iterable[Any], *, leave_one_out: bool = False)
     >>> f_mem([[1, 0], [5, 0]], training=[[0, 0], [11, 0]]).rate
     0.5
     """
-    return _pixel_rate(PIXEL_RULES["f_mem"], samples, training, leave_one_out)
+    return _pixel_rate(PIXEL_RULES["f_mem"], samples, training, leave_one_out, check_scale)
 
 
-def carlini_rate(samples: Any, training: Iterable[Any], *, leave_one_out: bool = False) -> PixelRate:
+def carlini_rate(samples: Any, training: Iterable[Any], *, leave_one_out: bool = False, check_scale: bool = True) -> PixelRate:
     """The fraction of samples whose nearest distance in pixels is under half the mean distance of their 50 nearest.
 
     The nearest training image is one of the 50. The rule is attributed to Carlini et al. 2023, but was not checked against
-    their paper. The arguments and errors are those of `f_mem`.
+    their paper. They report distinct training images, which is `n_distinct`. The arguments and errors are those of `f_mem`.
 
     >>> carlini_rate([[1, 0], [5, 0]], training=[[0, 0]] + [[11, 0]] * 49).rate
     0.5
     """
-    return _pixel_rate(PIXEL_RULES["carlini"], samples, training, leave_one_out)
+    return _pixel_rate(PIXEL_RULES["carlini"], samples, training, leave_one_out, check_scale)
 
 
 def dataset_similarity(scores: Any) -> DatasetSimilarity:
@@ -110,16 +129,18 @@ def dataset_similarity(scores: Any) -> DatasetSimilarity:
     return DatasetSimilarity(float(np.percentile(scores, SIMILARITY_PERCENTILE)), float(np.mean(scores > SIMILARITY_THRESHOLD)))
 
 
-def _pixel_rate(rule: PixelRule, samples: Any, training: Iterable[Any], leave_one_out: bool) -> PixelRate:
-    n_needed = rule.last + leave_one_out
-    distances = nearest_distances(samples, training, n_needed)
-    n_found = int(np.isfinite(distances[0]).sum())
-    if n_found < n_needed:
-        hint = "" if n_found else "a generator can be read only once"
-        raise VidmemError(f"at least {n_needed} training images", n_found, "the training set", hint)
-    if not leave_one_out:
-        return rule.apply(distances)
-    if distances[:, 0].any():
-        where = f"sample {np.flatnonzero(distances[:, 0])[0]}"
-        raise VidmemError("an image of the training set", "another", where, "held-out images need no leave_one_out")
-    return rule.apply(distances[:, 1:])
+def _pixel_rate(rule: PixelRule, samples: Any, training: Iterable[Any], leave_one_out: bool, check_scale: bool) -> PixelRate:
+    samples = as_samples(samples, training)
+    probe = ScaleProbe() if check_scale and not leave_one_out else None
+    neighbours = find_neighbours(samples, training, rule.last, leave_one_out=leave_one_out, probe=probe)
+    n_found = int(np.isfinite(neighbours.distances[0]).sum())
+    if n_found < rule.last:
+        expected = f"at least {rule.last} training images" + " beside each sample" * leave_one_out
+        raise VidmemError(expected, n_found, "the training set", "" if n_found else "a generator can be read only once")
+    if probe and (mismatch := find_mismatch(samples, neighbours.distances[:, 0], probe)):
+        effect = "so the rate is NaN" if mismatch.is_certain else "so the rate may be wrong"
+        hint = "Normalize both sides alike, or pass check_scale=False if they are."
+        warnings.warn(f"{mismatch.text} Distances in pixels need one range, {effect}. {hint}", stacklevel=3)
+        if mismatch.is_certain:
+            return PixelRate(np.nan, np.full(len(samples), np.nan))
+    return rule.apply(neighbours)

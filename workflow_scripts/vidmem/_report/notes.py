@@ -131,7 +131,7 @@ def _coverage(model: Model) -> Iterator[Note]:
         yield Note("unsplit_sheets", NOT_COMPARED, {"n": count}, f"{sentence(sheets)} {GRID_REMEDY}")
     for side in SIDES:
         yield from _left_out(coverage[side], side)
-        yield from _named_arrays(coverage[side], side)
+        yield from named_array_notes(coverage[side], side)
     if (recall := coverage.get("recall")) and recall["n"]:
         text = f"Self-test: {recall['found']} of {recall['n']} edited excerpts are found"
         if recall["mean_loss"] is not None:
@@ -176,7 +176,7 @@ def _left_out(covered: Mapping[str, Any], side: str) -> Iterator[Note]:
         yield Note("without_flow", NOT_COMPARED, {"n": lost}, text)
 
 
-def _named_arrays(covered: Mapping[str, Any], side: str) -> Iterator[Note]:
+def named_array_notes(covered: Mapping[str, Any], side: str) -> Iterator[Note]:
     what = "samples" if side == "training" else "real images"
     texts = {
         "held_out_arrays": "Held out for the baseline, because the name says test or validation data",

@@ -13,7 +13,7 @@ from .._datasets.folders.trainer_folders import REGULARIZATION
 from .._verify.grades import SCENE
 
 SIDES = {"training": "training videos", "generated": "samples"}
-HELD = {"training": "training data", "generated": "samples"}
+HELD = {"training": "training data", "held_out": "held-out data", "generated": "samples"}
 THREE_WORDS = {
     "flagged": (
         "it is similar enough to a training item to deserve a look. A new photograph of the same subject can be flagged, too."

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
 from .._base.text import some
@@ -41,11 +41,3 @@ def ranges_sentence(ranges: Iterable[Mapping[str, Any]]) -> str:
     """The entries of the key `levels` as one sentence."""
     parts = [f"{some(found['n'], NOUNS[found['side']])} as {range_in_words(found)}" for found in ranges]
     return f"Read from arrays: {'; '.join(parts)} (levels)."
-
-
-def range_sentences(run: Results) -> Iterator[str]:
-    """That sentence for each model with arrays on a side."""
-    for name, model in run.models.items():
-        if found := levels_key(run, name):
-            label = f"{model['label']}: " if len(run.models) > 1 else ""
-            yield label + ranges_sentence(found["levels"])

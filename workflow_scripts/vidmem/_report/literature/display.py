@@ -12,10 +12,11 @@ from ..._base.store import save_text
 from ..._base.text import short_name
 from ..._decide.results import Results
 from ..exhibits.table_files import NOTHING, Exhibit, level_words, number, save_exhibit
+from ..named_arrays import named_sample_arrays, named_training_arrays
+from ..notes import named_array_notes
 from ..phrases import wrapped
 from ..searched_part import part_warnings
-from ..value_ranges import range_sentences
-from .images import ONE_SIZE
+from .images import KEEP_APART, ONE_SIZE
 from .scores import SAMPLES, TRAINING
 from .table import EXACT, SSCD_RATE
 
@@ -24,6 +25,7 @@ TITLES = {"f_mem": "f_mem", "carlini": "Carlini", SSCD_RATE: "SSCD > 0.5"}
 DEFINITIONS = (
     "f_mem: the nearest training image in pixels is under a third as far as the second (Gu et al. 2023; Bonnaire et al. 2025).",
     "Carlini: its distance is under half the mean of the 50 nearest (Carlini et al. 2023; not checked against the paper).",
+    "Distinct: the training images that Carlini's rule finds, each counted once. That paper reports this number.",
     "SSCD: the best score of each item; its 95th percentile is the data set similarity (Somepalli et al. 2023).",
 )
 LIMIT = "These numbers do not enter vidmem's answer. The pixel rules miss shifted, mirrored and redrawn copies."
@@ -33,7 +35,7 @@ MAX_NAME_LENGTH = 60
 def save_literature(run: Results, table: pd.DataFrame, csv: Path, text: Path) -> None:
     """Save the table as CSV, as Markdown and LaTeX beside that, and as a text for the terminal."""
     shown = table.assign(label=[_label(run, row) for row in table.itertuples()])
-    notes = [*part_warnings(run), *DEFINITIONS, *dict.fromkeys(_notes(shown)), *range_sentences(run), LIMIT]
+    notes = [*part_warnings(run), *DEFINITIONS, *dict.fromkeys([*_notes(shown), *_named_arrays(run)]), LIMIT]
     intervals = f"Parentheses hold {level_words(run.interval.level)} for independent items ({run.interval.method})."
     save_exhibit(str(csv), table, Exhibit(CAPTION, " ".join([*notes, intervals]), _cells(shown, with_intervals=True)))
 
@@ -41,6 +43,16 @@ def save_literature(run: Results, table: pd.DataFrame, csv: Path, text: Path) ->
     lines = [line for note in notes for line in wrapped(note, "  * ", "    ")]
     files = f"With intervals, for a paper: {csv.with_suffix('.tex')} and .md"
     save_text(text, "\n".join([f"{CAPTION}:", "", cells.to_string(), "", *lines, "", files]))
+
+
+def _named_arrays(run: Results) -> Iterator[str]:
+    """Yield which arrays were held out or left out because of their names."""
+    for corpus in run.corpora:
+        found = named_training_arrays(run.clip_shards(f"corpus-{corpus}").each("split", "reason", "provenance"))
+        yield from (note.text for note in named_array_notes(found, "training"))
+    for name in run.models:
+        found = named_sample_arrays(name, run.settings["models"][name], run.clips(f"generated-{name}"))
+        yield from (note.text for note in named_array_notes(found, "generated"))
 
 
 def _label(run: Results, row: Any) -> str:
@@ -60,7 +72,23 @@ def _cells(table: pd.DataFrame, with_intervals: bool) -> pd.DataFrame:
         return f"{value} % ({low} to {high})" if with_intervals else f"{value} %"
 
     rates = {title: [cell(row, rate) for row in table.to_dict("records")] for rate, title in TITLES.items()}
-    return pd.DataFrame({"Items": table["label"], "n": table["n"], **rates, "SSCD 95th": table["sscd_p95"].map(number)})
+    cells = pd.DataFrame({"Items": table["label"], "n": table["n"], **rates, "SSCD 95th": table["sscd_p95"].map(number)})
+    distinct = [NOTHING if pd.isna(count) else f"{count:,}" for count in table["carlini_distinct"]]
+    cells.insert([*cells].index(TITLES["carlini"]) + 1, "Distinct", distinct)
+    return cells
+
+
+def _pixel_notes(row: Any) -> Iterator[str]:
+    """Yield what the pixel rules have compared."""
+    yield f"The training images were read as values from {row.training_range}."
+    if row.set == SAMPLES or row.range != row.training_range:
+        yield f"{row.label}: read as values from {row.range}."
+    if row.n_resized:
+        yield f"Real images that were resized to {row.pixels} pixels: {row.n_resized:,}."
+    if row.n_training_images != row.n_training:
+        yield f"The pixel rules take each frame or slice for a training image: {row.n_training_images:,} in all."
+    if row.n_images != row.n:
+        yield f"{row.label}: the pixel rules count {row.n_images:,} frames or slices, but SSCD whole stacks; {KEEP_APART}."
 
 
 def _notes(table: pd.DataFrame) -> Iterator[str]:
@@ -73,8 +101,10 @@ def _notes(table: pd.DataFrame) -> Iterator[str]:
             yield f"Training items that could not be read, and are left out: {row.n_training_unread:,}."
         if row.n_not_compared:
             yield f"{row.label}: {row.n_not_compared:,} of {row.n + row.n_not_compared:,} were not compared, and are left out."
-        if pd.notna(row.n_resized) and row.n_resized:
-            yield f"Real images that were resized to {row.pixels} pixels: {row.n_resized:,}."
+        if row.not_read and row.set != TRAINING:
+            yield f"These numbers are incomplete: {row.not_read}."
+        if pd.notna(row.n_images):
+            yield from _pixel_notes(row)
         if row.reason:
             yield f"{NOTHING}: {row.reason}."
         if ONE_SIZE in row.reason:

@@ -15,13 +15,16 @@ from ..._base.clip_table import REFERENCE_SPLITS
 from ..._base.logs import progress
 from ..._decide.results import Results
 from ..._metrics.literature import PIXEL_RULES
-from ..._metrics.pixel_distances import nearest_distances
+from ..._metrics.pixel_distances import Neighbours, find_neighbours
 from ..._sources.table import Sources
-from .images import Images, NotComparable, Size
-from .scores import stated_sources
+from .images import Frame, Images, NotComparable, Size
+from .scales import Scale, check_scales, scale_of
+from .scores import TRAINING, stated_sources
 
 BYTES_PER_PASS = 2**29
 """Most bytes of samples and real items in memory. Further ones take another pass over the training set."""
+IMAGES_PER_PASS = 2**13
+"""The same limit for small images. Comparing so many takes longer than reading the training set again."""
 N_NEIGHBOURS = max(rule.last for rule in PIXEL_RULES.values())
 
 
@@ -43,15 +46,27 @@ class PixelSearch:
     """What the search has found.
 
     Attributes:
-        distances: side and clip id -> the distances to its N_NEIGHBOURS nearest training images.
+        outcomes: a table for each pass, with a row for each image. It has `model`, `set`, `clip_id`,
+            and `nearest`, which is the hash of the nearest training image.
+            A column for each pixel rule says whether it counts, and is missing where it has too few neighbours.
         reasons: why the pixel rules are not defined for a side.
         n_resized: the number of real images that were brought to `size`.
+        n_training: the number of training images. A stack has several.
+        ranges, training_range: the values that were black and white, of each side and of the training images.
     """
 
-    distances: dict[tuple[Side, str], np.ndarray] = field(default_factory=dict)
+    outcomes: list[pd.DataFrame] = field(default_factory=list)
     reasons: dict[Side, str] = field(default_factory=dict)
     size: Size = (0, 0)
     n_resized: int = 0
+    n_training: int = 0
+    ranges: dict[Side, str] = field(default_factory=dict)
+    training_range: str = ""
+
+    def outcomes_of(self, side: Side, clip_ids: pd.Index) -> pd.DataFrame:
+        """The rows of `outcomes` for some items."""
+        table = pd.concat(self.outcomes)
+        return table[(table["model"] == side.model) & (table["set"] == side.set) & table["clip_id"].isin(clip_ids)]
 
 
 def search_pixels(run: Results, corpus: str, sides: Mapping[Side, Sequence[str]]) -> PixelSearch:
@@ -69,11 +84,14 @@ def search_pixels(run: Results, corpus: str, sides: Mapping[Side, Sequence[str]]
     sources = stated_sources(run, corpus)
     found = PixelSearch()
 
-    def read_queries() -> Iterator[_Query]:
+    def read_queries(training_scale: Scale) -> Iterator[_Query]:
         for side, ids in sides.items():
             try:
-                for clip_id, image in zip(ids, images[side].read(ids, found.size, may_resize and not side.model), strict=True):
-                    yield _Query(side, clip_id, image)
+                if ids and side.set != TRAINING:
+                    scale = scale_of(images[side], ids)
+                    check_scales(scale, training_scale)
+                    found.ranges[side] = scale.ranges
+                yield from _queries(side, images[side], ids, found.size, may_resize and not side.model)
             except NotComparable as error:
                 found.reasons[side] = str(error)
             if all(other in found.reasons for other in sides if other.model):  # a baseline alone is not worth the scan
@@ -81,16 +99,37 @@ def search_pixels(run: Results, corpus: str, sides: Mapping[Side, Sequence[str]]
 
     try:
         found.size = configured if may_resize else real.size_of(training[0])
-        per_pass = max(1, BYTES_PER_PASS // (3 * found.size[0] * found.size[1]))
-        queries = read_queries()
+        frames = [frame for clip_id in training for frame in real.frames_of(clip_id)]
+        training_scale = scale_of(real, training)
+        found.n_training = len(frames)
+        found.training_range = training_scale.ranges
+        per_pass = int(np.clip(BYTES_PER_PASS // (3 * found.size[0] * found.size[1]), 1, IMAGES_PER_PASS))
+        queries = read_queries(training_scale)
         while chunk := list(islice(queries, per_pass)):
-            stream = progress(real.read(training, found.size, may_resize), "compare pixels", len(training), "image")
-            for query, distances in zip(chunk, _scan(chunk, training, stream, sources), strict=True):
-                found.distances[query.side, query.clip_id] = distances
+            stream = progress(real.read(frames, found.size, may_resize), "compare pixels", len(frames), "image")
+            found.outcomes.append(_outcomes(chunk, _scan(chunk, frames, stream, sources)))
     except NotComparable as error:
         found.reasons = dict.fromkeys(sides, str(error)) | found.reasons
     found.n_resized = len(real.resized)
     return found
+
+
+def _queries(side: Side, images: Images, clip_ids: Sequence[str], size: Size, may_resize: bool) -> Iterator[_Query]:
+    """A training stack takes part with one frame, so that the baseline keeps its size."""
+    for clip_id in clip_ids:
+        middle = images.middle_frame(clip_id)
+        frames = [middle] if side.set == TRAINING else images.frames_of(clip_id)
+        for frame, image in zip(frames, images.read(frames, size, may_resize), strict=True):
+            if frame == middle or np.ptp(image):  # the blank end slices of all volumes are equal
+                yield _Query(side, clip_id, image)
+
+
+def _outcomes(queries: Sequence[_Query], neighbours: Neighbours) -> pd.DataFrame:
+    table = pd.DataFrame([(*query.side, query.clip_id) for query in queries], columns=[*Side._fields, "clip_id"])
+    for name, rule in PIXEL_RULES.items():
+        counts = pd.Series(rule.apply(neighbours).ratios < rule.limit, dtype="boolean")
+        table[name] = counts.where(rule.is_defined(neighbours))
+    return table.assign(nearest=neighbours.hashes)
 
 
 def _first_size(images: Images, clip_ids: Sequence[str]) -> Size | None:
@@ -99,8 +138,9 @@ def _first_size(images: Images, clip_ids: Sequence[str]) -> Size | None:
     return None
 
 
-def _scan(queries: Sequence[_Query], training: Sequence[str], images: Iterator[np.ndarray], sources: Sources) -> np.ndarray:
+def _scan(queries: Sequence[_Query], frames: Sequence[Frame], images: Iterator[np.ndarray], sources: Sources) -> Neighbours:
     """As in the audit's baseline, a real item is compared neither with its own source nor with regularization images."""
+    training = [frame.clip_id for frame in frames]
     training_sources, names = pd.Series(training).map(sources.of).factorize()
     query_sources = names.get_indexer([sources.of(query.clip_id) for query in queries])
     is_real = np.array([not query.side.model for query in queries])
@@ -110,4 +150,4 @@ def _scan(queries: Sequence[_Query], training: Sequence[str], images: Iterator[n
         is_own = query_sources[rows, None] == training_sources[columns]
         return is_real[rows, None] & (is_own | is_regularization[columns])
 
-    return nearest_distances([query.image for query in queries], images, N_NEIGHBOURS, excluded)
+    return find_neighbours(np.stack([query.image for query in queries]), images, N_NEIGHBOURS, excluded)

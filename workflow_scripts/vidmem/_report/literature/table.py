@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-import numpy as np
 import pandas as pd
 
 from ... import __version__
+from ..._base.clip_table import REFERENCE_SPLITS
 from ..._config.audit import Audit
 from ..._datasets.samples.provenance import file_of
 from ..._datasets.trainers.checkpoint_files import find_weights
@@ -19,19 +19,24 @@ from ..._decide.results import Results
 from ..._metrics.literature import PIXEL_RULES, dataset_similarity
 from ...errors import VidmemError
 from ..corpus_counts import counts_of
+from ..coverage import unread_keys, unsplit_sheets
+from ..phrases import unread_files, unsplit_files
 from .images import size_words
 from .pixels import PixelSearch, Side, search_pixels
-from .scores import SAMPLES, TRAINING, real_scores, sample_scores
+from .scores import HELD_OUT, SAMPLES, TRAINING, real_scores, sample_scores
 
 EXACT = "exact"
 SSCD_RATE = "sscd_above_half"
 RATES = [*PIXEL_RULES, SSCD_RATE]
+IMAGE_COUNTS = [*(f"{rule}_distinct" for rule in PIXEL_RULES), "n_images", "n_training_images"]
 COLUMNS = [
     *("corpus", "model", "set", "run", "step", "epoch", "n", "n_not_compared"),
     *(rate + ending for rate in RATES for ending in ("", "_count", "_low", "_high")),
     *("sscd_p95", "n_training", "n_training_unread", "pixels", "n_resized", "preset", "search", "version", "reason"),
+    *IMAGE_COUNTS,
+    *("range", "training_range", "not_read"),
 ]
-OPTIONAL_INTEGERS = ["step", "epoch", "n_resized", *(f"{rate}_count" for rate in RATES)]
+OPTIONAL_INTEGERS = ["step", "epoch", "n_resized", *(f"{rate}_count" for rate in RATES), *IMAGE_COUNTS]
 
 
 def literature_table(run: Results) -> pd.DataFrame:
@@ -54,7 +59,11 @@ def _rows_of_corpus(run: Results, corpus: str) -> Iterator[dict[str, Any]]:
     scores |= {Side("", name): of_set for name, of_set in real_scores(run, corpus).items()}
     pixels = search_pixels(run, corpus, {side: list(of_side.dropna().index) for side, of_side in scores.items()})
     for side, of_side in scores.items():
-        about_side = about | side._asdict() | {"search": _search_of(run, corpus, side)}
+        about_side = (
+            about
+            | side._asdict()
+            | {"search": _search_of(run, corpus, side), "not_read": "; ".join(_not_read(run, corpus, side))}
+        )
         yield about_side | _numbers(run, side, of_side, pixels)
         for checkpoint, clip_ids in _checkpoints(run, side.model):
             yield about_side | checkpoint | _numbers(run, side, of_side[clip_ids], pixels)
@@ -70,10 +79,25 @@ def _about_corpus(run: Results, corpus: str) -> dict[str, Any]:
         "corpus": corpus,
         "run": "",
         "n_training": counts.n_training_read,
-        "n_training_unread": counts.copies.total() - counts.n_training_read,
+        "n_training_unread": sum(counts.training.values()) - counts.n_training_read,
         "preset": audit.preset_of(name),
         "version": __version__,
     }
+
+
+def _not_read(run: Results, corpus: str, side: Side) -> Iterator[str]:
+    """Yield the files that the numbers of a side leave out. Each may hold any number of images, so counts do not tell."""
+    shards = run.clip_shards(f"corpus-{corpus}")
+    real = {"training": REFERENCE_SPLITS} | ({"held_out": ("heldout",)} if side.set == HELD_OUT else {})
+    for name, splits in real.items():
+        if found := unread_keys(clips[clips["split"].isin(splits)] for clips in shards.each("split", "reason", "provenance")):
+            yield unread_files(found, name)
+    if side.model:
+        samples = run.clips(f"generated-{side.model}")
+        if found := unread_keys([samples]):
+            yield unread_files(found, "generated")
+        if sheets := unsplit_files({"generated": unsplit_sheets(samples)}):
+            yield f"{sheets} (--grid states rows and columns)"
 
 
 def _search_of(run: Results, corpus: str, side: Side) -> str:
@@ -120,14 +144,23 @@ def _numbers(run: Results, side: Side, scores: pd.Series, pixels: PixelSearch) -
     if side in pixels.reasons:
         return row | {"reason": pixels.reasons[side]}
 
-    distances = np.stack([pixels.distances[side, clip_id] for clip_id in compared.index])
+    outcomes = pixels.outcomes_of(side, compared.index)
     reasons = []
     for name, rule in PIXEL_RULES.items():
-        if rule.is_defined(distances):
-            row |= _rate_columns(run, name, rule.apply(distances).rate, len(compared))
+        if outcomes[name].notna().all():
+            row |= _rate_columns(run, name, outcomes[name].mean(), len(outcomes))
+            row[f"{name}_distinct"] = outcomes.loc[outcomes[name], "nearest"].nunique()
         else:
             reasons.append(f"{name} needs {rule.last} training images to compare each item with")
-    return row | {"pixels": size_words(pixels.size), "n_resized": pixels.n_resized, "reason": "; ".join(reasons)}
+    return row | {
+        "pixels": size_words(pixels.size),
+        "n_resized": pixels.n_resized,
+        "n_images": len(outcomes),
+        "n_training_images": pixels.n_training,
+        "range": pixels.ranges.get(side, pixels.training_range),
+        "training_range": pixels.training_range,
+        "reason": "; ".join(reasons),
+    }
 
 
 def _rate_columns(run: Results, name: str, rate: float, total: int) -> dict[str, float]:
