@@ -103,4 +103,4 @@ def test_a_full_or_stated_range_meets_8_bits(search, save, factor, keys, words):
 
 def test_levels_that_fit_only_one_side_give_a_reason(search):
     found = search((GREY / 255 - 0.5) / 0.2, GREY[:4] / 255, array, array, levels={"mean": 0.5, "std": 0.2})
-    assert "contradict" in found.reasons[SAMPLES]
+    assert "is in doubt" in found.reasons[SAMPLES]

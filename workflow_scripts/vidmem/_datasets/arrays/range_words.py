@@ -10,8 +10,6 @@ from ..items.places import ARRAY, parse_part
 
 DOUBT = "doubtful range: "
 """Beginning of the note on an item whose values contradict its range, or leave it open."""
-OVERRULED = "which were used all the same"
-"""End of that note where the stated levels were taken against the values."""
 
 
 def range_of_item(item: Item) -> dict[str, Any]:

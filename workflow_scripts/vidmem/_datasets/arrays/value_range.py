@@ -26,7 +26,7 @@ from ..._video.size_limits import strips
 from ...errors import ClipError
 from ..items.item import UNREAD
 from .range_groups import ArrayValues, groups_of, guess_range, joint_extent
-from .range_words import DOUBT, OVERRULED
+from .range_words import DOUBT
 
 Level = float | list[float]
 """The value of black or of white: of all channels, or of each."""
@@ -173,7 +173,7 @@ def _as_stated(levels: Any, extent: Extent, guess: Span | None) -> ValueRange:
         return ValueRange(*guess, noticed=f"{DOUBT}{conflict}, which were not used")
     fills_guess = guess is not None and spread > 0.8 * (guess[1] - guess[0])
     if (fills_guess and spread < 0.7 * (high - low)) or not (is_window or fits(extent, (low, high))):
-        return _doubtful(black, white, f"{conflict}, {OVERRULED}")
+        return _doubtful(black, white, f"{conflict}, which were used all the same")
     return ValueRange(black, white)
 
 

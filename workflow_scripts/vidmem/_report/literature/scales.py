@@ -11,10 +11,10 @@ from typing import Any, NamedTuple
 import numpy as np
 
 from ..._base.machine.faults import suppress_file_faults
-from ..._datasets.arrays.range_words import OVERRULED, range_in_words, range_of_item
+from ..._datasets.arrays.range_words import range_in_words, range_of_item
 from ..._datasets.arrays.value_range import UNCERTAIN_RANGE
 from ..._datasets.items.guesses import spread
-from ..._datasets.items.item import Item, Place
+from ..._datasets.items.item import STACKS, Item, Place
 from ..._datasets.items.places import FRAMES, MEMBER, parse_part, part_text
 from ..._datasets.reading import content_of
 from ..._metrics.pixel_scales import CHANCE
@@ -70,7 +70,7 @@ def scale_of(images: Images, clip_ids: Sequence[str]) -> Scale:
         item, wanted = images.item_of(clip_id)
         is_stated |= wanted.look.levels != "auto"
         if UNCERTAIN_RANGE in item.read_as:
-            raise NotComparable(f"{ONE_SCALE}, but the range of {images.file_of(clip_id)} is not known: {HINT}")
+            raise NotComparable(f"{ONE_SCALE}, but the range of {images.file_of(clip_id)} is in doubt: {HINT}")
         if of_array := range_of_item(item):
             ranges.add(_range_of_array(of_array, wanted.look))
         elif found := LEVELS.search(reasons.get(clip_id, "")):
@@ -78,6 +78,8 @@ def scale_of(images: Images, clip_ids: Sequence[str]) -> Scale:
                 stretched = f"{images.file_of(clip_id)} was stretched from its own levels, {found[1]}"
                 raise NotComparable(f"{ONE_SCALE}, but {stretched}: {HINT}")
             ranges.add(found[1])
+        elif item.place.file.endswith(STACKS):  # a list names it, and its range is decided as it is read
+            ranges.add("black to white of each listed stack")
         elif clip_id in probed:
             ranges.add(OF_16_BITS if _has_16_bits(item, wanted.look) else OF_BYTES)
     return Scale(" and ".join(sorted(ranges)) or OF_BYTES, is_stated, int(brightest.max()), colour)
@@ -86,8 +88,6 @@ def scale_of(images: Images, clip_ids: Sequence[str]) -> Scale:
 def check_scales(items: Scale, training: Scale) -> None:
     """Raise NotComparable if a copy among the items would lie far from its training image."""
     for one, other in ((items, training), (training, items)):
-        if OVERRULED in one.ranges and OVERRULED not in other.ranges:
-            raise NotComparable(f"{ONE_SCALE}, but the values of one side contradict its stated levels: {HINT}")
         if one.ranges == OF_16_BITS != other.ranges and not one.is_stated and one.brightest < DIM * other.brightest:
             raise NotComparable(f"{ONE_SCALE}, but only one side has 16 bits, and it does not fill them: {HINT}")
     hint = "give the images as the model saw and made them"
