@@ -69,18 +69,18 @@ def test_a_member_that_understates_is_damaged(tmp_path, method, name):
 
 
 @pytest.mark.parametrize(
-    ("name", "start", "words"),
+    ("name", "start", "most_gb", "words"),
     [
-        ("x.npy", saved(view(0)[None]), "raise max_unpacked_gb"),
-        ("x.npy", b"\x93NUMPY\2\0" + struct.pack("<I", HIDDEN_BYTES), "a damaged array"),
-        ("prompts.npy", saved(np.array(["a"])), "put the prompts into a list"),
+        ("x.npy", saved(view(0)[None]), 0.001, "raise max_unpacked_gb"),
+        ("x.npy", b"\x93NUMPY\2\0" + struct.pack("<I", HIDDEN_BYTES), 1, "a damaged array"),
+        ("prompts.npy", saved(np.array(["a"])), 0.001, "raise max_unpacked_gb"),
     ],
     ids=["more than its shape", "a long header", "prompts"],
 )
-def test_an_array_counts_with_all_that_it_unpacks_to(tmp_path, name, start, words):
+def test_an_array_counts_with_all_that_it_unpacks_to(tmp_path, name, start, most_gb, words):
     (tmp_path / "a.npz").write_bytes(zipped("deflate", (name, start), hidden=HIDDEN_BYTES))
     with within(HIDDEN_BYTES / 4):
-        assert words in listed(tmp_path, max_unpacked_gb=0.001)["a.npz"].problem
+        assert words in listed(tmp_path, max_unpacked_gb=most_gb)["a.npz"].problem
 
 
 @pytest.mark.parametrize("method", METHODS)

@@ -102,7 +102,7 @@ def test_a_checkpoint_marks_its_parameters_and_has_nothing_opaque(saver, tmp_pat
 
 
 def test_torchscript_holds_parameters(tmp_path):
-    network = torch.nn.Conv2d(3, 4, 3).eval()
+    network = torch.nn.Linear(3, 4).eval()
     save_torchscript(network, tmp_path / "a")
     assert_holds(opened(tmp_path / "a"), network.state_dict())
     assert all(stored.is_parameter for stored in opened(tmp_path / "a").arrays.values())

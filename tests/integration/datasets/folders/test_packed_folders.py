@@ -89,7 +89,7 @@ UNREADABLE = {
     "header.npy": (lambda: saved(view(0)).replace(b"}", b"("), "a damaged array"),
     "download": (lambda: encoded(view(0)), "correct its ending"),
     "table.parquet": (lambda: pd.DataFrame({"pixels": [b"x"]}).to_parquet(), "unknown format"),
-    "objects.npy": (lambda: saved(np.array([{}]), allow_pickle=True), "pickle"),
+    "objects.npy": (lambda: saved(np.array([{"x": bytes(3072)}]), allow_pickle=True), "pickle"),
     "normalised.npy": (lambda: saved(np.stack([view(0) / 50 - 2.5] * 2)), "whose range is unknown"),
 }
 

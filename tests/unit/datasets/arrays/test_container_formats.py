@@ -11,6 +11,7 @@ from collections import OrderedDict, deque
 from types import SimpleNamespace
 
 import numpy as np
+import pandas as pd
 import pytest
 from PIL import Image
 
@@ -139,6 +140,7 @@ OPAQUE = {
     "of bytes": [b"\x89PNG, a small one"],
     "bytes": bytearray(IMAGES.tobytes()),
     "string": ["iVBORw0KGgo" + "A" * 300],
+    "an image file": pd.Series(["iVBORw0KGgo" + "A" * 300]),
     "(32, 32, 3)": IMAGES[0].tolist(),
     "(2, 3072)": IMAGES[:2].reshape(2, -1).tolist(),
     "pickled numbers": IMAGES[0].astype(object),
@@ -163,6 +165,7 @@ def test_the_notes_of_a_trainer_are_not_named(protocol, tmp_path):
         "module_src": "import torch\n" * 1000,
         "losses": [(step, 0.5) for step in range(300)],
         "table": np.zeros(300, [("step", "i4"), ("loss", "f4")]),
+        "prompts": pd.DataFrame({"prompt": ["a dog"] * 300, "seed": range(300)}),
         "digest": bytes(64),
         "others": ({1, 2}, frozenset("a"), range(3), 1j, tmp_path, np.datetime64("2020"), np.str_("")),
     }

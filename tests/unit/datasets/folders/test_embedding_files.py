@@ -22,6 +22,7 @@ PNG = encoded(PIXELS)
 TEXT = base64.b64encode(PNG)
 PDF = encoded(PIXELS, "pdf")
 WEIGHTS = np.random.default_rng(0).normal(size=50_000).astype(np.float32).tobytes()
+WEIGHT = b'"up.weight":{"dtype":"F32","shape":[500,100],"data_offsets":[0,200000]}'
 
 
 def zipped(members):
@@ -64,7 +65,7 @@ WITH_IMAGES = {
     "reports.zip": zipped({"sheet.pdf": PDF}),
 }
 WITHOUT_IMAGES = {
-    "lora.safetensors": safetensors(b'{"__metadata__":{"modelspec.thumbnail":"' + TEXT + b'"}}'),
+    "lora.safetensors": safetensors(b'{"__metadata__":{"modelspec.thumbnail":"' + TEXT + b'"},' + WEIGHT + b"}"),
     "optimizer.bin": zipped({"optimizer/data.pkl": WEIGHTS}),
     "5000.state": zipped({"5000/data.pkl": WEIGHTS}),
     "model.gguf": WEIGHTS,

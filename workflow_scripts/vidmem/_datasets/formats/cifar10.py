@@ -38,7 +38,7 @@ def list_cifar10(source: dict) -> Iterator[Item]:
         pickled = os.path.isfile(folder / "data_batch_1")
         other = next((fault.reason for fault in faults if fault and fault.reason != NO_FILE), "none")
         got = "the version for Python, whose batches are pickles" if pickled else other
-        hint = "take cifar-10-binary.tar.gz of the same page, or the Parquet files of the hub with kind: parquet"
+        hint = "read the version for Python with kind: folder, and the Parquet files of the hub with kind: parquet"
         raise VidmemError("cifar-10-batches-bin with data_batch_1.bin ...", got, str(folder), hint)
     classes = _class_names(folder / "batches.meta.txt")
     for name, split in CIFAR_BATCHES.items():

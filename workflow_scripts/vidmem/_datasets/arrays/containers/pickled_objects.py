@@ -13,7 +13,7 @@ import numpy as np
 from ...._base.pickle_parser import PERSISTENT, Budget, Call, TooComplex, call_of
 from .entries import FEWEST_VALUES, Entries, Opaque, as_parameters, below, unreadable_array
 from .pickled_arrays import NumpyArray, Storage, numpy_array, plain_value, tensor_entries
-from .pickled_strings import String, may_hold_image, texts_of, word
+from .pickled_strings import IMAGE_FILE, String, as_opaque, texts_of, word
 from .regions import Region
 from .stored import StoredArray
 
@@ -29,6 +29,8 @@ NETWORK = re.compile(r"(dnnlib\.tflib\.network|tfutil)\.Network$")
 WRAPPER = re.compile(r"torch\._utils\._rebuild_device_tensor|torch\.jit\._pickle\.|tensorflow\..*\.convert_to_tensor$")
 """Calls that return their first argument in another form."""
 NO_DATA = re.compile(r"(dill\._dill\._create|cloudpickle\..*)_(code|function)$|numpy\.dtype$|torch\._utils\._rebuild_meta")
+OF_WORDS = re.compile(r"pandas\..*StringArray$|tokenizers\.|sentencepiece\.|transformers\..*Tokenizer")
+"""Objects whose strings of bytes hold words. Lightning may save a tokenizer among its hyperparameters."""
 OPAQUE = {
     re.compile(r"PIL\.\w+\.\w*Image(File)?$"): "a pickled image of PIL",
     re.compile(r"torch\._utils\._rebuild_sparse|scipy\.sparse\."): "a sparse array",
@@ -55,7 +57,7 @@ class Walk:
         """All entries in a value. Raises TooComplex if it is too deep, or has too many."""
         value = self._plain(value)
         if isinstance(value, String):
-            return [("", Opaque("a pickled string of bytes"))] if may_hold_image(value, self._pickle) else []
+            return [("", opaque)] if (opaque := as_opaque(value, self._pickle)) else []
         if not isinstance(value, Call | list | tuple):
             return []
         if id(value) not in self._known:
@@ -103,6 +105,8 @@ class Walk:
         if PARAMETER.match(name):
             return as_parameters(self._of_children([("", call.arguments[0] if call.arguments else call.state)]))
         entries = [] if NO_DATA.match(name) else self._of_children(self._contents(call))
+        if OF_WORDS.match(name):
+            return [(key, entry) for key, entry in entries if entry is IMAGE_FILE]
         is_state_dict = name == "collections.OrderedDict" and any(word(key) == "_metadata" for key, _ in _pairs(call.state))
         return as_parameters(entries) if is_state_dict or NETWORK.match(name) else entries
 
@@ -138,7 +142,7 @@ class Walk:
         values = [self._plain(value) for value in values]
         if shape:
             return _of_numbers(values)
-        if values and all(isinstance(value, String) and not may_hold_image(value, self._pickle) for value in values):
+        if values and all(isinstance(value, String) and not as_opaque(value, self._pickle) for value in values):
             return [("", partial(texts_of, values, self._pickle))]
         return self._of_children(enumerate(values))
 

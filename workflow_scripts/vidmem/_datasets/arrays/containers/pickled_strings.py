@@ -12,10 +12,12 @@ from typing import Any
 
 from ...._base.pickle_parser import LONG_BYTES, Call, LongString
 from ...._base.unpacking import BLOCK_BYTES
-from .entries import check_text_size
+from .entries import Opaque, check_text_size
 from .regions import LazyFile, Region, packed_region, reporting_damage
 
 String = str | bytes | LongString
+IMAGE_FILE = Opaque("an image file in a pickled string of bytes")
+UNKNOWN_BYTES = Opaque("a pickled string of bytes")
 ENCODED_IMAGE = re.compile(rb"\x89PNG|\xff\xd8\xff|GIF8[79]a|RIFF|data:(image|video)/|iVBORw0KGgo|/9j/")
 """The start of an image file, also in Base64."""
 WORDS = re.compile(rb"([!-~]{1,80}\s+){5}[\s!-~]*")
@@ -38,14 +40,16 @@ def word(value: Any) -> str:
     return value if isinstance(value, str) else ""
 
 
-def may_hold_image(string: String, pickle: Region) -> bool:
-    """Whether a string is an image file, or has many bytes that are no words."""
+def as_opaque(string: String, pickle: Region) -> Opaque | None:
+    """The entry for a string that is an image file, or has many bytes that are no words; None for any other."""
     if not isinstance(string, LongString):
-        return bool(ENCODED_IMAGE.match(string)) if isinstance(string, bytes) else False
+        return IMAGE_FILE if isinstance(string, bytes) and ENCODED_IMAGE.match(string) else None
     head = replace(string, size=min(string.size, 6 * LONG_BYTES))  # an escaped byte takes up to six
     start = pickle.part(string.start).read(LONG_BYTES) if string.is_text else next(_blocks(head, pickle))[:LONG_BYTES]
+    if ENCODED_IMAGE.match(start):
+        return IMAGE_FILE
     is_binary = not string.is_text and len(start) == LONG_BYTES and not WORDS.fullmatch(start)
-    return is_binary or bool(ENCODED_IMAGE.match(start))
+    return UNKNOWN_BYTES if is_binary else None
 
 
 def texts_of(strings: Sequence[String], pickle: Region) -> list[str]:
