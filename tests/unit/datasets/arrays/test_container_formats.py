@@ -17,6 +17,7 @@ from PIL import Image
 
 import array_files as files
 from array_files import WRITERS, Tensor, numbers, opened
+from trainer_folders import listed
 from vidmem._datasets.arrays.containers.signatures import may_be_container
 from vidmem._datasets.arrays.containers.stored import copied
 from vidmem._datasets.formats import archives
@@ -65,6 +66,12 @@ def test_members_are_read_even_if_they_are_too_large_for_memory(name, tmp_path, 
     for member in members:
         (stored,) = opened(tmp_path / name, member=member).arrays.values()
         np.testing.assert_array_equal(copied(stored.read()), large)
+
+
+def test_a_folder_lists_the_images_of_a_member_that_is_too_large_for_memory(tmp_path, monkeypatch):
+    monkeypatch.setattr(archives, "LARGEST_MEMBER", 1000)
+    (tmp_path / "a.zip").write_bytes(files.zip_bytes({"batch_1": pickle.dumps({"images": IMAGES})}))
+    assert [item.problem for item in listed(tmp_path).values()] == [""] * 3
 
 
 def test_cifar_for_python_has_rows_labels_and_names(tmp_path):
@@ -140,7 +147,7 @@ OPAQUE = {
     "of bytes": [b"\x89PNG, a small one"],
     "bytes": bytearray(IMAGES.tobytes()),
     "string": ["iVBORw0KGgo" + "A" * 300],
-    "an image file": pd.Series(["iVBORw0KGgo" + "A" * 300]),
+    "an image file": pd.DataFrame({"image": ["iVBORw0KGgo" + "A" * 300]}),
     "(32, 32, 3)": IMAGES[0].tolist(),
     "(2, 3072)": IMAGES[:2].reshape(2, -1).tolist(),
     "pickled numbers": IMAGES[0].astype(object),

@@ -177,8 +177,12 @@ class Tree:
 
     def start(self, path: Path) -> bytes:
         """The first bytes of a file or a member, which tell its format; none if they cannot be read."""
+        if path not in self._members:
+            return _start_of(path)
+        from ..formats.archives import member_start
+
         with suppress_file_faults(ClipError):
-            return _start_of(self.content(path, START_BYTES))
+            return member_start(self.member(path), START_BYTES)
         return b""
 
     def is_joined(self, path: Path) -> bool:

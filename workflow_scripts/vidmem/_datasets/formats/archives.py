@@ -118,6 +118,11 @@ def bytes_of(member: Member, most: int | None = None) -> bytes:
         raise ClipError("undecodable", f"a damaged member of its archive ({type(error).__name__})") from error
 
 
+def member_start(member: Member, most: int) -> bytes:
+    """The first bytes of a member, even if it is too large for memory. Raises ClipError if they cannot be read."""
+    return bytes_of(member._replace(problem="") if member.problem == LARGE_MEMBER else member, most)
+
+
 def too_large(most_gb: float) -> ClipError:
     """The error for a file that unpacks to more than a limit."""
     return ClipError("skipped", f"it unpacks to more than {most_gb:g} GB: raise max_unpacked_gb, or unpack it")

@@ -22,7 +22,9 @@ def dtype_of(name: str, byte_order: str = "<") -> np.dtype | None:
     """How to map the type that torch calls so; None if it is no type of real numbers that is known here."""
     if name == "bfloat16" or name in FLOAT8:
         return np.dtype([(name, "u1" if name in FLOAT8 else f"{byte_order}u2")])
-    return np.dtype(name).newbyteorder(byte_order) if re.fullmatch(r"bool|u?int8|(u?int|float)(16|32|64)", name) else None
+    if not re.fullmatch(r"bool|u?int8|(u?int|float)(16|32|64)", name):
+        return None
+    return np.dtype(byte_order + np.dtype(name).char)
 
 
 def decoded_type(dtype: np.dtype) -> np.dtype:

@@ -7,13 +7,12 @@ import re
 import zipfile
 from collections import OrderedDict
 from collections.abc import Iterator
-from functools import partial
 from pathlib import Path
 
 from ...._base.unpacking import file_blocks, joined
 from ...._video.files import LOADING, check_file, state_of
 from ....errors import ClipError
-from ...formats.archives import LARGE_MEMBER, open_archive, too_large
+from ...formats.archives import member_start, open_archive, too_large
 from ...items.item import Place
 from ...items.places import MEMBER, parse_part
 from .dataset_files import idx_entries, idx_header, record_entries
@@ -80,7 +79,7 @@ def _listed(path: Path, part: str, limit: _Limit) -> tuple[Container, int] | Non
     """The contents at a place, and its size in bytes."""
     kind, *values = parse_part(part)
     name = values[0] if kind == MEMBER else path.name
-    file = LazyFile(partial(open, path, "rb"))
+    file = LazyFile(lambda: open(path, "rb"))
     try:
         region = _member(path, file, name, limit) if kind == MEMBER else file.whole()
         if region is None or (entries := _entries(name, region, limit)) is None:
@@ -99,9 +98,7 @@ def _member(path: Path, file: LazyFile, name: str, limit: _Limit) -> Region | No
     member = open_archive(path, limit.most_gb).members.get(name)
     if member is None:
         raise ClipError("missing", "no such member of its archive")
-    if member.problem not in ("", LARGE_MEMBER):
-        raise ClipError("skipped", member.problem)
-    if not member.size or not may_be_container(name, member.read(START_BYTES)):
+    if not may_be_container(name, member_start(member, START_BYTES)) or not member.size:
         return None
     entry = member.entry
 
