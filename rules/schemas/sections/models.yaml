@@ -261,6 +261,11 @@ $defs:
           How grids of samples are split: auto (the default) finds the seams. Otherwise none, or rows x columns such as 1x3.
         type: string
         pattern: "^(auto|none|[1-9][0-9]?x[1-9][0-9]?)$"
+      training_sizes:
+        expert: true
+        description: Heights and widths that the tiles of a sheet are expected to have. Defaults to those of the training images.
+        type: array
+        items: {type: array, items: {type: integer, minimum: 1}, minItems: 2, maxItems: 2}
       unsplit:
         expert: true
         description: Patterns of files not to split. Without this key and grid, files resembling a training image stay whole.

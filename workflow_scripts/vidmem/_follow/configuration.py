@@ -26,6 +26,7 @@ from .._datasets.trainers.name_parts import ARRAY_SUFFIX
 from .._workflow.setup.aspects import aspect_ratios
 from .._workflow.setup.folder_audit import configuration_of, footage_of, save_configuration, stored_configuration
 from .._workflow.setup.inventory import inventory
+from .._workflow.setup.sheet_keys import training_sizes
 from .._workflow.setup.sides import add_keys, settle
 from .._workflow.setup.training_sources import source_lines
 from .._workflow.setup.training_steps import check_sample_names
@@ -57,6 +58,7 @@ class Configuration:
         for source in self.config["corpora"]["training"]["sources"]:
             if not footage_of(source):
                 raise VidmemError("at least one video or image", "none", source["path"], "only the samples may come later")
+        self._sizes = training_sizes(self.config["corpora"]["training"]["sources"])
         self._say_once(source_lines(self.config, "training"))
 
     @property
@@ -108,6 +110,7 @@ class Configuration:
         unfinished = [path.relative_to(model["path"]).as_posix() for path in growing]
         excluded = [*model.get("exclude", ()), *(f"/{glob.escape(file)}" for file in unfinished)]
         model = model | {"exclude": excluded, "captions": "sidecar"}  # the first prompt may come at any time
+        model["training_sizes"] = self._sizes  # and so may the first sheet
         try:
             listed = list_made(name, model)
         except VidmemError:
@@ -141,6 +144,6 @@ def _kind_of(made: Made) -> Hashable:
     if item.problem:
         return "unread"
     if not is_still(item):
-        return bool(item.caption), Path(item.path).suffix
+        return bool(item.caption), Path(item.path).suffix, item.read_as
     # A grid stays whole if it copies a collage of the training data, which is decided file by file.
-    return bool(item.caption), tuple(aspect_ratios([item])), item.place if item.crop else None
+    return bool(item.caption), tuple(aspect_ratios([item])), item.place if item.crop else None, item.read_as

@@ -34,7 +34,7 @@ from .sample_shards import Names, SampleShards, renamed
 
 TABLES = ("content", "segments", "motion", "verification")
 """The tables of Matches that have rows for each sample."""
-LISTING_KEYS = ("captions", "exclude", "unsplit", "sequences")
+LISTING_KEYS = ("captions", "exclude", "unsplit", "training_sizes", "sequences")
 """Keys of a model that change which samples are listed, but not how a listed sample is compared."""
 
 

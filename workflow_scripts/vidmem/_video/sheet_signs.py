@@ -7,8 +7,8 @@ from itertools import pairwise
 
 import numpy as np
 
-from .grids import SMALLEST, Layout, Spans, grey_of, is_usual, shown
-from .strips import filled_columns, foregrounds, runs_of
+from .grids import DARK, SMALLEST, Layout, Spans, grey_of, is_usual, shown
+from .strips import LETTER_LEVELS, SLACK_PIXELS, filled_columns, foregrounds, runs_of
 
 MIN_CUT = 0.45
 """Least part of a line at which the image changes far more than on one side of it."""
@@ -26,6 +26,8 @@ MIN_OBJECT_SIZE = 1 / 3
 """Least size of objects in rows, relative to their distance. The corners of one picture are smaller."""
 MIN_EXTENT = 0.6
 """Least part of an axis that equal tiles cover."""
+MIN_THIN_OBJECTS = 8
+"""Fewer strokes in even rows may be a word or a pattern."""
 
 
 def seems_sheet(frames: Sequence[np.ndarray], found: Sequence[Layout]) -> bool:
@@ -51,6 +53,36 @@ def seems_sheet(frames: Sequence[np.ndarray], found: Sequence[Layout]) -> bool:
         if _are_in_step(rows) and _are_in_step(columns) and _stand_apart(foreground.ink, rows, columns):
             layouts.append(Layout(rows, columns, 0.0))
     return any(is_usual(frames, layout) and sum(shown(frames, layout)) >= MIN_TILES for layout in layouts)
+
+
+def has_rows_of_objects(grey: np.ndarray) -> bool:
+    """Whether thin objects such as digits stand in square cells on black or white, in a frame uint8 [H, W].
+
+    The cells may have been scaled, and framed by a figure.
+    """
+    for contrast in (grey, ~grey):
+        is_background = contrast <= DARK
+        ink = contrast[_extent(is_background.mean(axis=1)), _extent(is_background.mean(axis=0))] > LETTER_LEVELS
+        if min(ink.shape) < SMALLEST:
+            continue
+        rows, columns = (_inked(ink.mean(axis=axis)) for axis in (1, 0))
+        if len(rows) * len(columns) < MIN_THIN_OBJECTS:
+            continue
+        cell = ink.shape[1] / len(columns)
+        distances = np.concatenate([np.diff(np.mean(runs, axis=1)) for runs in (rows, columns)])
+        if cell >= SMALLEST / 2 and np.allclose([*distances, ink.shape[0] / len(rows)], cell, rtol=0.25):
+            return True
+    return False
+
+
+def _extent(fill: np.ndarray) -> slice:
+    """The lines from the first to the last that a background mostly fills, without their blurred ends."""
+    filled = np.flatnonzero(fill >= 0.8 * fill.max())
+    return slice(filled[0] + 1, filled[-1])
+
+
+def _inked(fill: np.ndarray) -> Spans:
+    return tuple((first, last) for first, last in runs_of(fill > MAX_GAP_FILL) if last - first > SLACK_PIXELS)
 
 
 def _equal_columns(grey: np.ndarray) -> Spans:

@@ -62,6 +62,11 @@ class Made:
     noted: Mapping[str, str]
     where: str
 
+    @property
+    def whole_file(self) -> str:
+        """`file` without the position of a tile."""
+        return self.file.rpartition(" (")[0] if self.item.crop else self.file
+
 
 def list_made(name: str, model: dict) -> list[Made]:
     """All clips of a model of kind 'files', in the order of its list, or sorted by name if it has a folder.
@@ -89,7 +94,7 @@ def list_made(name: str, model: dict) -> list[Made]:
     unsplit = matcher(model.get("unsplit", ()))
     places = {one.file: one.item.place for one in made if not one.item.problem and not unsplit(one.file)}
     tiles = generated_panels(places, model)
-    tiles |= tiles_of([place for place in places.values() if place not in tiles], model)
+    tiles |= tiles_of({file: place for file, place in places.items() if place not in tiles}, model)
     made = [part for one in made for part in _split(one, tiles.get(one.item.place), samples)]
     if not made:
         stray = stray_files(name, model)
@@ -102,7 +107,7 @@ def list_made(name: str, model: dict) -> list[Made]:
 def _with_inputs(made: list[Made], inputs: Inputs, model: Mapping[str, Any]) -> list[Made]:
     """The clips with their inputs. One that a list of samples has named stays."""
     asked = [one for one in made if not one.item.problem and "input" not in one.noted]
-    samples = [(one.file.rpartition(" (")[0] if one.item.crop else one.file, one.item) for one in asked]
+    samples = [(one.whole_file, one.item) for one in asked]
     completed = {
         one.item.clip_id: replace(one, noted={**one.noted, "input": path})
         for one, path in zip(asked, inputs.of_samples(samples))
@@ -125,9 +130,10 @@ def _split(made: Made, tiles: Sequence[Tile] | None, samples: dict[str, dict[int
     """A clip for each tile of a file; the clip itself without tiles. `samples` has the numbers that each prompt has given."""
     if tiles is None:
         yield made
-    elif not tiles:  # see tiles_of
-        yield replace(made, item=replace(made.item, read_as=(*made.item.read_as, UNSPLIT_SHEETS)))
     for number, tile in enumerate(tiles or ()):
+        if tile.crop is None:
+            yield replace(made, item=replace(made.item, read_as=(*made.item.read_as, *tile.marks)))
+            continue
         file, prompt_id, clip_id = f"{made.file} ({tile.position})", made.prompt_id, made.item.clip_id
         if not tile.together and not made.item.caption:
             prompt_id = _prompt_id({"prompt": "", "path": file})

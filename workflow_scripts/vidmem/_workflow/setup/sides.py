@@ -9,10 +9,9 @@ from __future__ import annotations
 import glob
 import os
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from functools import cache, cached_property
-from itertools import islice
 from pathlib import Path, PurePosixPath
 from typing import Any
 
@@ -24,13 +23,12 @@ from ..._datasets.folders.folder_segments import FolderSegments
 from ..._datasets.folders.named_files import walk_source
 from ..._datasets.folders.sequences import EVERY_FRAME
 from ..._datasets.folders.tree import is_packed, matcher
-from ..._datasets.items.guesses import Guesses
-from ..._datasets.items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Place, names_image
-from ..._datasets.listing import listed_items
+from ..._datasets.items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES
 from ..._datasets.own_layouts import PATH
-from ..._datasets.samples.listing import as_source, is_folder, list_made
+from ..._datasets.samples.listing import as_source, is_folder
 from ...errors import VidmemError
 from .shared_arrays import Claims, claims_of, lost_arrays, names_a_part
+from .sheet_keys import sheet_keys
 from .stacks import searched_by_frame
 
 FOOTAGE = IMAGE_SUFFIXES | VIDEO_SUFFIXES
@@ -39,10 +37,6 @@ SIDES = ("training data", "held-out data", "samples")
 LARGEST_LIST = 2**23
 """Bytes of a list up to which its files are compared with those of the other sides, at every start."""
 
-MOST_COLLAGES = 2000
-"""Training items of a source that are looked at, from its first."""
-THUMBNAIL_PIXELS, COLLAGE_CORRELATION = 16, 0.85
-"""Pixels of the side of a thumbnail, and the correlation from which two thumbnails show one collage."""
 Added = dict[str, dict[str, Any]]
 """'corpus/source', or the name of a model -> keys."""
 
@@ -190,10 +184,10 @@ def settle(config: Config) -> tuple[Added, list[str]]:
             added.setdefault(name, {})["sequences"] = "never"
     kept = {name: side.keys | added.get(name, {}) for name, (_, side) in sides.items()}
     for name, (corpus, side) in sides.items():
-        if side.rank == 2 and not side.keys.keys() & {"grid", "unsplit"}:
+        if side.rank == 2:
             sources = [kept[other] for other, (own, one) in sides.items() if own == corpus and one.rank == 0]
-            if whole := copied_collages(name, kept[name], sources) if sources else []:
-                added.setdefault(name, {})["unsplit"] = whole
+            if keys := sheet_keys(name, kept[name], sources):
+                added.setdefault(name, {}).update(keys)
     for corpus in config["corpora"]:
         for name in searched_by_frame(config, corpus, {name: kept[name] for name in kept if sides[name][0] == corpus}):
             added.setdefault(name, {})[EVERY_FRAME] = True
@@ -215,34 +209,3 @@ def add_keys(config: Config, added: Mapping[str, Mapping[str, Any]]) -> None:
     """Add the keys that `settle` gave to a configuration."""
     for name, _, keys in _entries(config):
         keys.update(added.get(name, {}))
-
-
-def copied_collages(name: str, model: Config, sources: Iterable[Config]) -> list[str]:
-    """Patterns of the sample images that would be split, although they resemble a training image as a whole."""
-    with suppress(VidmemError):  # the checks before the first job say what is wrong
-        # The tiles of a copied collage would hardly match it.
-        tiles = (one for one in list_made(name, model) if one.item.crop and names_image(one.item.place))
-        grids = {one.item.place: one.file.rpartition(" (")[0] for one in tiles}
-        items = (item for source in sources for item in islice(listed_items(source), MOST_COLLAGES)) if grids else ()
-        images = [item.place for item in items if item.split != "heldout" and not item.problem and names_image(item.place)]
-        if images:
-            with Guesses("collages", model["path"]) as guesses:
-                files = [place.file for place in (*grids, *images)]
-                found = guesses.of(str([*grids, *images]), dict.fromkeys(files), lambda: _alike([*grids], images))
-            return [f"/{glob.escape(file)}" for file, alike in zip(grids.values(), found) if alike]
-    return []
-
-
-def _alike(grids: list[Place], images: list[Place]) -> list[bool]:
-    import cv2
-    import numpy as np
-
-    from ..._datasets.formats.contents import glimpses
-
-    def small(place: Place) -> np.ndarray:
-        frames = glimpses(place) or [np.zeros((THUMBNAIL_PIXELS, THUMBNAIL_PIXELS, 3), np.uint8)]
-        pixels = cv2.resize(frames[0], (THUMBNAIL_PIXELS, THUMBNAIL_PIXELS), interpolation=cv2.INTER_AREA).astype(np.float32)
-        centred = (pixels - pixels.mean(axis=(0, 1))).ravel()
-        return centred / (np.linalg.norm(centred) + 1e-6)
-
-    return ((np.stack([*map(small, grids)]) @ np.stack([*map(small, images)]).T).max(axis=1) >= COLLAGE_CORRELATION).tolist()
