@@ -33,7 +33,7 @@ UNKNOWN_UNTIL = dict.fromkeys(AFTER_0_2, (0, 2, 0)) | {"few_numbered_images": (0
 UNKNOWN_UNTIL |= dict.fromkeys(("episodes", "segments", "tables"), (0, 3, 0))
 UNKNOWN_UNTIL |= dict.fromkeys(("embedded_images", "event_files", "named_inputs", "sheets", "unsplit_sheets"), (0, 4, 0))
 UNKNOWN_UNTIL["value_range"] = (0, 5, 0)
-UNKNOWN_UNTIL |= dict.fromkeys(("array_formats", "unread_arrays"), (0, 5, 0))
+UNKNOWN_UNTIL |= dict.fromkeys(("array_formats", "batch_sheets", "unread_arrays"), (0, 5, 0))
 UNKNOWN_UNTIL |= dict.fromkeys(("further_images", "tiff_pages"), (0, 5, 0))
 UNKNOWN_UNTIL |= dict.fromkeys(("named_arrays", "repeated_arrays", "test_arrays"), (0, 5, 0))
 UNKNOWN_UNTIL["every_frame"] = (0, 5, 0)
@@ -151,6 +151,7 @@ def without_new_doubts(model: Mapping[str, Any], before: Mapping[str, Any]) -> M
             ignored[side] += own.get("n_unread_arrays", 0)
         if not knew_containers:
             ignored[side] += own.get("n_unread_containers", 0)
+        if not knew_containers or _overlooked_sheets(model, before):
             own.pop("unsplit_sheets", None)
         in_part = own.get("n_read_in_part", 0) if _was_unknown("further_images", side, before) else 0
         if ignored[side] + in_part == own.get("n_unread"):
@@ -162,6 +163,12 @@ def without_new_doubts(model: Mapping[str, Any], before: Mapping[str, Any]) -> M
         "n_failed": model["n_failed"] - ignored["generated"],
         "n_prompts": model["n_prompts"] - ignored["generated"],
     }
+
+
+def _overlooked_sheets(model: Mapping[str, Any], before: Mapping[str, Any]) -> bool:
+    """Whether a model has sheets without visible seams, which an older audit could not tell from single samples."""
+    has_them = "batch_sheets" in model.get("read_as", {}).get("generated", ())
+    return has_them and _was_unknown("batch_sheets", "generated", before)
 
 
 def with_excluded_side_files(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Mapping[str, Any], str]:

@@ -139,7 +139,8 @@ class Batches:
             return False
         if lattice.has_size(self._sizes) and (lattice.n_tiles > FEW_TILES or lattice.gap or lattice in self._usual):
             return True
-        return self._is_shown(layout) and (lattice.n_tiles > FEW_TILES or (lattice.is_square and lattice.n_tiles > 2))
+        is_typical = lattice.is_square and lattice.is_generable and lattice.is_of_make_grid
+        return self._is_shown(layout) and lattice.n_tiles > (2 if is_typical else FEW_TILES)
 
     def _best(self, layouts: Sequence[Mapping[str, Any]]) -> Mapping[str, Any] | None:
         expected = [one for one in layouts if self._is_expected(Lattice.of(one))]
