@@ -20,6 +20,8 @@ MIN_COVERED = 0.1
 """Least part of a sheet that its tiles cover. One row of subplots leaves most of a figure empty."""
 MIN_STRAIGHT = 0.5
 """Least part of the edges of tiles at which the image jumps, where strips part them. Objects have round outlines."""
+MAX_PADDING_INK = 0.25
+"""Largest part of the foreground of two tiles that lies between them."""
 SAME_AREA = 0.92
 """Tiles that keep this much of the area of others differ from them only by padding."""
 
@@ -81,7 +83,7 @@ def _sheet_layouts(grey: np.ndarray) -> Iterator[Layout]:
         across = _columns(grey[:, _pixels(row_runs)], column_runs)
         for (rows, one), (columns, other) in product(down, across):
             layout = Layout(rows, columns, min(one, other), has_strips=True)
-            if layout.shape != (1, 1) and _holds_the_images(layout, foreground):
+            if layout.shape != (1, 1) and _holds_the_images(layout, foreground) and not _is_one_stroke(layout, foreground):
                 if _has_labels(layout, foreground) or (layout.is_sure and layout.shape == (len(row_runs), len(column_runs))):
                     yield layout
 
@@ -122,6 +124,15 @@ def _holds_the_images(layout: Layout, foreground: Foreground) -> bool:
     sizes = boxes[1:, [cv2.CC_STAT_HEIGHT, cv2.CC_STAT_WIDTH]]
     tile = np.array([np.diff(layout.rows).max(), np.diff(layout.columns).max()])
     return not (sizes >= MAX_LABEL * tile).all(axis=1).any()
+
+
+def _is_one_stroke(layout: Layout, foreground: Foreground) -> bool:
+    """Whether the padding between two tiles holds much of their ink, as the stem of a single letter or digit does."""
+    if layout.n_tiles > 2:
+        return False
+    inside = foreground.ink[np.ix_(_pixels(layout.rows), _pixels(layout.columns))]
+    with_padding = foreground.ink[layout.rows[0][0] : layout.rows[-1][1], layout.columns[0][0] : layout.columns[-1][1]]
+    return bool(inside.sum() < (1 - MAX_PADDING_INK) * with_padding.sum())
 
 
 def _has_labels(layout: Layout, foreground: Foreground) -> bool:

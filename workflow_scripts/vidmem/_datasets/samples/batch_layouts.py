@@ -139,6 +139,8 @@ class Batches:
             return False
         if lattice.has_size(self._sizes) and (lattice.n_tiles > FEW_TILES or lattice.gap or lattice in self._usual):
             return True
+        if not all(layout["shown"][: sum(layout["shown"])]):  # a batch has its blank cells at the end
+            return False
         is_typical = lattice.is_square and lattice.is_generable and lattice.is_of_make_grid
         return self._is_shown(layout) and lattice.n_tiles > (2 if is_typical else FEW_TILES)
 
