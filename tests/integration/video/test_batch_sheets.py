@@ -3,6 +3,7 @@
 import io
 import shutil
 from functools import cache
+from pathlib import Path
 
 import cv2
 import numpy as np
@@ -13,7 +14,11 @@ from PIL import Image
 from batch_sheets import boxes_of, event, listed_samples, make_grid, settled_model
 from sweeps import slow_except
 from trainer_folders import encoded, fill, view
+from vidmem._compat.older_audits import with_other_reading, without_new_doubts
 from vidmem._datasets.reading import Wanted, read_items
+from vidmem._follow.arrivals import Snapshot
+from vidmem._follow.configuration import Configuration
+from vidmem._workflow.setup.folder_options import Parser, add_options
 
 EVENTS = "samples/events.out.tfevents.1767268800.node.1.0"
 
@@ -124,3 +129,34 @@ def test_a_batch_with_black_cells_is_no_copy_of_a_dark_landscape(tmp_path):
     image, boxes = make_grid([view(number, 32, 32) // 2 + 120 for number in range(9)], padding=0)
     landscape = np.uint8([200, 0]).repeat(16 * 32 * 3).reshape(32, 32, 3)
     assert boxes_of(listed(tmp_path, {EVENTS: event(encoded(image))}, landscape), image) == boxes
+
+
+def test_a_followed_audit_cuts_a_sheet_that_comes_after_single_samples(tmp_path, monkeypatch):
+    monkeypatch.chdir(fill(tmp_path, {"training/a.png": digit(0), "samples/a.png": digit(1)}))
+    parser = Parser("vidmem audit")
+    add_options(parser)
+    parser.set_defaults(weights=None)
+    followed = Configuration(parser.parse_args(["--training", "training", "--generated", "samples"]))
+
+    def samples():
+        snapshot = Snapshot(dict.fromkeys(Path(followed.model[1]["path"]).iterdir(), (1,)))
+        return [one.item for one in followed.samples_in(snapshot).values()]
+
+    assert len(samples()) == 1
+    image, boxes = make_grid(digits(4), 2, 0)
+    fill(tmp_path, {"samples/b.png": image})
+    assert boxes_of(samples(), image) == boxes
+    assert followed.model[1]["training_sizes"] == [[28, 28]]
+
+
+@pytest.mark.parametrize(
+    ("version", "mark", "is_excused"),
+    [("0.4.0", "batch_sheets", True), ("0.4.0", "grids", False), ("0.6.0", "batch_sheets", False)],
+)
+def test_the_gate_excuses_only_sheets_that_a_release_could_not_see(version, mark, is_excused):
+    model = {"content": {"memorized": {"prompts": []}}, "read_as": {}, "prompts": [], "n_prompts": 1, "n_failed": 0}
+    before = {"provenance": {"vidmem": version, "corpus_sha256": "a"}, "models": {"m": model}}
+    coverage = {"training": {}, "generated": {"unsplit_sheets": {"n": 1, "file": "a.png"}}}
+    now = model | {"read_as": {"generated": [mark]}, "coverage": coverage, "training": {"n_clips": 1}}
+    assert (without_new_doubts(now, before)["coverage"]["generated"] == {}) == is_excused
+    assert ("batch sheets" in with_other_reading(before | {"models": {"m": now}}, before)[1]) == is_excused
