@@ -125,6 +125,7 @@ def test_the_gate_compares_with_a_verdict_that_read_the_folders_otherwise(audite
             for mark in ("joined_tars", "unread_archives", "alpha_tracks", "photographs", "size_limits")
         ),
         ("value_range", "0.5.0", "0.6.0"),
+        *((mark, "0.5.0", "0.6.0") for mark in ("named_arrays", "test_arrays")),
         ("few_numbered_images", "0.3.0", "0.4.0"),
         *((mark, "0.4.0", "0.5.0") for mark in ("embedded_images", "event_files", "named_inputs", "sheets")),
         *((mark, "0.3.0", "0.4.0") for mark in ("episodes", "segments", "tables")),

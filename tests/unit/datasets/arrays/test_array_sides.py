@@ -109,3 +109,9 @@ def test_include_overrides_a_name():
 
 def test_a_list_of_files_asks_for_the_files_and_not_for_their_keys():
     assert roles("a.npz:x_train a.npz:x_test test.npy", include=["*"]) == ["member", "heldout", "member"]
+
+
+def test_each_of_many_names_finds_its_counterpart():
+    words = [first + second for first in "bcdfg" for second in ("ab", "ob", "ub", "ib")]
+    names = " ".join(f"{word}_{split}.npy" for word in words for split in ("train", "test"))
+    assert roles(names) == ["member", "heldout"] * len(words)

@@ -41,7 +41,7 @@ DATA = "x|y|data|dataset|set|split|batch|image|img|video|frame|arr|array|tensor"
 """Words that any array of images may have."""
 OTHER_SPELLINGS = {
     r"^data_batch_(?=\d)": "train_batch_",  # CIFAR-10
-    r"^t10k": "test",  # MNIST
+    r"^t\d+k": "test",  # MNIST
     r"^VIRTUAL_.*": "reference",  # the reference batches of OpenAI's guided-diffusion
     r"(?i)^([xy]_)?true(?![a-z])": "real",  # elsewhere it is the value of a setting
     r"(?i)ground[-_ ]?truth": "_gt",

@@ -10,7 +10,7 @@ import posixpath
 import re
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from functools import cache
+from functools import cache, cached_property
 from typing import Any, NamedTuple
 
 from ..folders.tree import matcher
@@ -21,6 +21,8 @@ OTHER_SIDE = "an array of another side"
 TEST_ARRAYS = "test_arrays"
 NAMED_ARRAYS = "named_arrays"
 """Marks in Item.read_as: of the arrays that their names hold out, and of all arrays of a source in which names gave roles."""
+PLAINEST = 8
+"""Names of each meaning, with the fewest other words, that every name in their folder is compared with."""
 SPLIT = Says.TRAINING | Says.TEST
 SAMPLES = Says.GENERATED | Says.OUTPUT
 INPUTS = Says.REAL | Says.NEIGHBOUR | Says.RECONSTRUCTION | Says.CONDITION | Says.INPUT
@@ -50,15 +52,20 @@ def sides_of(names: Sequence[tuple[str, str]], source: Mapping[str, Any], others
     patterns = source.get("include", ())
     # A list of files has the pattern '*'. It asks for each file, and says nothing of the arrays in one.
     is_asked_for = matcher(pattern for pattern in patterns if pattern != "*")
-    arrays = {tuple(path.split("/")): file.count("/") + 1 for path, (file, _) in zip(paths, names)}
-    files = {re.sub(r"\d+(?=[^/]*$)", "0", posixpath.splitext(name)[0]) for name in others}
-    found = _roles(_Neighbours(arrays, [tuple(name.split("/")) for name in files], "*" in patterns), source)
-    roles = ["" if is_asked_for(path) else found.get(tuple(path.split("/")), "") for path in paths]
+    arrays = {_parts(path): file.count("/") + 1 for path, (file, _) in zip(paths, names)}
+    files = dict.fromkeys(_parts(posixpath.splitext(name)[0]) for name in others)
+    found = _roles(_Neighbours(arrays, files, "*" in patterns), source)
+    roles = ["" if is_asked_for(path) else found.get(_parts(path), "") for path in paths]
     marks = (NAMED_ARRAYS,) if any(roles) else ()
     sides = {role: Side(source["split"], f"{OTHER_SIDE}: {role}", marks) for role in set(roles)}
     sides[""] = Side(source["split"], "", marks)
     sides[TEST_ARRAYS] = Side("heldout", "", (*marks, TEST_ARRAYS))
     return [sides[role] for role in roles]
+
+
+def _parts(path: str) -> Parts:
+    """Numbers say nothing of a role, so the names that differ only in them are judged once."""
+    return tuple(re.sub(r"\d+", "0", path).split("/"))
 
 
 def array_name(item_name: str) -> str:
@@ -68,6 +75,34 @@ def array_name(item_name: str) -> str:
     ('mnist.npz/x_test', 'take#2.npy')
     """
     return re.sub(r"#\d+$", "", item_name)
+
+
+class _Branches:
+    """The names below one folder, file or key, each with the entry there that leads to it.
+
+    A folder may have a million names. So a name is compared only with those of its own words, and with the plainest.
+    """
+
+    def __init__(self) -> None:
+        self._by_words = defaultdict[frozenset[str], list[tuple[Name, str]]](list)
+
+    def add(self, name: Name, entry: str) -> None:
+        """Note a name. Two entries suffice, because one of them differs from that of any array."""
+        known = self._by_words[name.other_words]
+        if (name, entry) not in known and sum(other == name for other, _ in known) < 2:
+            known.append((name, entry))
+
+    def candidates(self, name: Name) -> list[tuple[Name, str]]:
+        """The possible counterparts of a name, once all are added."""
+        return [*self._by_words.get(name.other_words, ()), *self._plainest]
+
+    @cached_property
+    def _plainest(self) -> list[tuple[Name, str]]:
+        by_meaning = defaultdict[Says, list[tuple[Name, str]]](list)
+        for words in sorted(self._by_words, key=len):
+            for name, entry in self._by_words[words]:
+                by_meaning[name.says].append((name, entry))
+        return [one for own in by_meaning.values() for one in own[:PLAINEST]]
 
 
 class _Neighbours:
@@ -92,14 +127,14 @@ class _Neighbours:
             is_pair: takes the name of an array, that of a neighbour, and whether they are keys of one file.
         """
         named = [parts for parts in self._arrays if _telling_part(parts, about).says & about]
-        branches = defaultdict[Parts, dict[Name, set[str]]](lambda: defaultdict(set))
+        branches = defaultdict[Parts, _Branches](_Branches)
         for parts in self._all if named else ():
             for depth, part in enumerate(parts):
-                branches[parts[:depth]][_telling_part(parts[depth:], about)].add(part)
+                branches[parts[:depth]].add(_telling_part(parts[depth:], about), part)
 
         @cache
         def with_counterpart(above: Parts, own: Name, in_one_file: bool) -> set[str]:
-            return {part for other, parts in branches[above].items() if is_pair(own, other, in_one_file) for part in parts}
+            return {part for other, part in branches[above].candidates(own) if is_pair(own, other, in_one_file)}
 
         found = set()
         for parts in named:

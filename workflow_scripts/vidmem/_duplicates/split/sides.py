@@ -151,7 +151,7 @@ class Sides:
         clip_ids = set(self._files.footage[name])
         kinds = {parse_part(self._files.items[clip_id].place.part)[0] for clip_id in clip_ids}
         is_divided = any(0 < len(clip_ids & own) < len(clip_ids) for own in self._clip_ids.values())
-        if ARRAY in kinds and not self._files.places[name].part:
+        if ARRAY in kinds and not self._is_shard(self._files.places[name].file):
             return len(clip_ids) > 1
         return is_divided and bool(kinds & {ARRAY, PAGE})
 
