@@ -55,8 +55,10 @@ def possible_steps(files: Collection[str]) -> PossibleSteps | None:
 
     >>> possible_steps([f"{prompt}_{epoch}_00.png" for prompt in ("dog", "owl") for epoch in (25, 50, 75)]).template
     '{prompt}_{step}_00'
+    >>> possible_steps([f"out.npz/fake#{row}" for row in range(4)]) is None
+    True
     """
-    tried = sorted({split_tile(file)[0] for file in files})[:MAX_NAMES]
+    tried = sorted({re.sub(r"#\d+$", "", split_tile(file)[0]) for file in files})[:MAX_NAMES]  # a row is no step
     candidates = [places for places in _series(tried) if 2 * len(places) >= len(tried) and _advances(places)]
     for places in sorted(candidates, key=_merit, reverse=True):
         template = _template(places)
