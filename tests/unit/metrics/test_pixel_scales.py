@@ -21,12 +21,12 @@ SCALES = {
 }
 
 
-@pytest.mark.parametrize("rule", [f_mem, carlini_rate])
+@pytest.mark.parametrize(("rule", "count"), [(f_mem, 1), (carlini_rate, 10)])
 @pytest.mark.parametrize(("made", "real"), list(permutations(SCALES, 2)))
-def test_two_scales_give_no_number(rule, made, real):
+def test_two_scales_give_no_number(rule, count, made, real):
     training = SCALES[real](np.concatenate([0 * NEW[:1], TRAINING]))  # small values would all be copies of the black image
     with pytest.warns(UserWarning, match="the rate is NaN"):
-        found = rule(SCALES[made](TRAINING[:10]), iter(training))
+        found = rule(SCALES[made](TRAINING[:count]), iter(training))
     assert np.isnan([found.rate, *found.ratios]).all()
     assert found.n_distinct is None
 

@@ -131,7 +131,7 @@ def dataset_similarity(scores: Any) -> DatasetSimilarity:
 
 def _pixel_rate(rule: PixelRule, samples: Any, training: Iterable[Any], leave_one_out: bool, check_scale: bool) -> PixelRate:
     samples = as_samples(samples, training)
-    probe = ScaleProbe() if check_scale and not leave_one_out else None
+    probe = ScaleProbe(samples) if check_scale and not leave_one_out else None
     neighbours = find_neighbours(samples, training, rule.last, leave_one_out=leave_one_out, probe=probe)
     n_found = int(np.isfinite(neighbours.distances[0]).sum())
     if n_found < rule.last:

@@ -25,6 +25,10 @@ FAINT = 0.03
 """Samples with less than this fraction of the training images' spread would be blank on their scale."""
 COPY = 0.1
 """A copy differs from its training image by less than this fraction of its own standard deviation."""
+PAIRED = 8
+"""So many samples are correlated with all training images. They settle what the values of few samples leave open."""
+RESCALED = 0.98
+"""Correlation from which a sample is a training image, but for its scale."""
 NOISE = 0.8
 """Least roughness of noise; see _roughness."""
 
@@ -37,9 +41,15 @@ class Mismatch(NamedTuple):
 
 
 class ScaleProbe:
-    """Keeps the extent and roughness of a bounded number of images, evenly spread over a stream."""
+    """Keeps the extent and roughness of a bounded number of images, evenly spread over a stream.
 
-    def __init__(self) -> None:
+    Attributes:
+        correlations: of each of the first PAIRED of some samples, the highest with any image of the stream.
+    """
+
+    def __init__(self, samples: np.ndarray | Sequence[np.ndarray] = ()) -> None:
+        self._paired = np.array([*map(_unit_vector, samples[:PAIRED])])
+        self.correlations = np.zeros(len(self._paired))
         self.extents: list[Extent] = []
         self.roughness: list[float] = []
         self._n_seen = 0
@@ -47,7 +57,11 @@ class ScaleProbe:
 
     def see(self, image: np.ndarray) -> None:
         """Take the next image, of any shape. Bytes have only one scale, and are passed over."""
-        is_due = self._n_seen % self._step == 0 and image.itemsize > 1 and image.size >= FEWEST_VALUES
+        if image.itemsize == 1 or image.size < FEWEST_VALUES:
+            return
+        if len(self._paired):
+            self.correlations = np.maximum(self.correlations, self._paired @ _unit_vector(image))
+        is_due = self._n_seen % self._step == 0
         self._n_seen += 1
         if is_due and (extent := extent_of_image(image)) and extent.least < extent.most:
             self.extents.append(extent)
@@ -71,11 +85,11 @@ def find_mismatch(samples: np.ndarray, distances: np.ndarray, training: ScalePro
         return None
     if np.median(probe.roughness) > NOISE > np.median(training.roughness):  # an untrained model keeps to no range
         return None
-    mismatch = _by_extents(probe.extents, training.extents)
+    mismatch = _by_extents(probe.extents, training.extents, bool(np.mean(training.correlations > RESCALED) >= 0.5))
     return None if mismatch is None or any(map(_is_copy, samples, distances)) else mismatch
 
 
-def _by_extents(samples: Sequence[Extent], training: Sequence[Extent]) -> Mismatch | None:
+def _by_extents(samples: Sequence[Extent], training: Sequence[Extent], are_rescaled: bool) -> Mismatch | None:
     made = extent_of_set(samples)
     real = extent_of_set(training)
     span = usual_range(made)
@@ -84,16 +98,18 @@ def _by_extents(samples: Sequence[Extent], training: Sequence[Extent]) -> Mismat
     text = f"The samples seem to range {_in_words(made)}, but the training images {_in_words(real)}."
     if _rarely_fit(samples, usual_range(real) or (real.least, real.most), OVERSHOOT, len(training)):
         return Mismatch(text, is_certain=len(training) >= FEWEST_IMAGES)
-    if made.high - made.low < FAINT * (real.high - real.low) and real.high > 1 / FAINT:
-        is_dark = span is None and made.low > -made.high / 10
-        return None if is_dark else Mismatch(text, is_certain=True)
+    if span is None and made.low > -made.high / 10:  # dark images have no usual range
+        return None
+    is_faint = made.high - made.low < FAINT * (real.high - real.low) and real.high > 1 / FAINT
+    if is_faint or (are_rescaled and span != usual_range(real)):
+        return Mismatch(text, is_certain=True)
     if span is None or not _rarely_fit(training, span, TIGHT, len(samples)):
         return None
     black, white = span
     fills = max(abs(made.low - black), abs(made.high - white)) < REACH * (white - black)
-    is_within = fits(made, span, TIGHT)
-    is_batch = len(samples) >= FEWEST_IMAGES
-    return Mismatch(text, is_certain=fills and is_batch) if is_within or (fills and is_batch) else None
+    if fills and len(samples) >= FEWEST_IMAGES:
+        return Mismatch(text, is_certain=True)
+    return Mismatch(text, is_certain=False) if usual_range(real) or real.high > 1 / FAINT else None
 
 
 def _rarely_fit(images: Sequence[Extent], span: Span, overshoot: float, n_draws: int) -> bool:
@@ -105,6 +121,11 @@ def _rarely_fit(images: Sequence[Extent], span: Span, overshoot: float, n_draws:
 def _is_copy(sample: np.ndarray, distance: float) -> bool:
     """A copy proves one scale. The ratios of the rules would not: on too small a scale, all is close to a black image."""
     return bool(distance < COPY * sample.std(dtype=np.float64) * np.sqrt(sample.size))
+
+
+def _unit_vector(image: np.ndarray) -> np.ndarray:
+    centred = image.astype(np.float64).ravel() - image.mean(dtype=np.float64)
+    return centred / (np.linalg.norm(centred) or 1)
 
 
 def _roughness(image: np.ndarray) -> float:
