@@ -19,6 +19,7 @@ from vidmem.errors import VidmemError
 IMAGES = "train/t.png runs/a/0.png runs/b/0.png out/cat.png out/dog.png out/owl.jpg lr=1/0.png results/a/0.png results/b/0.png"
 ARRAYS = "samples_0.npz samples_1.npz other.npz odd[1].npz .cache/x.npz data/part_1.npz data/part_2.npz data/rest.npz"
 TEXTS = "out/cat.txt out/owl.txt out/settings.json runs/notes.txt data.h5 scan.nii.gz a.csv b.csv tables/x all/x extra.yaml"
+TEXTS += " lsun/data.mdb"
 BOTH = ["samples_0.npz", "samples_1.npz"]
 
 
@@ -134,6 +135,7 @@ def test_a_command_or_a_target_may_follow_the_paths():
         ("--training data.h5 --generated out", "(?s)format is not read.*Hint"),
         ("--training train --generated scan.nii.gz", "(?s)format is not read.*Hint"),
         ("duplicates data.h5", "(?s)format is not read.*Hint"),
+        ("duplicates lsun", "data.mdb is not read.*lmdb"),
         ("duplicates samples_0.npz samples_1.npz", "one folder"),
     ],
 )

@@ -11,6 +11,7 @@ from PIL import Image
 
 from array_files import idx_bytes, torch_bytes
 from trainer_folders import folder_source
+from training_sets import split_set
 from vidmem._compat.older_audits import with_other_reading
 from vidmem._datasets.own_layouts import list_folder
 from vidmem._workflow.setup.inventory import folder_lines
@@ -130,6 +131,21 @@ def test_the_downloads_of_torchvision_count_once():
     found = [item for item in items(of_samples=False) if not item.problem]
     assert sorted(item.split for item in found) == ["heldout"] * 13 + ["member"] * 21
     assert not any(".gz" in item.name for item in found)
+
+
+def test_a_packed_file_with_one_other_image_keeps_it():
+    grey = IMAGES[..., 0]
+    Path("train-images-idx3-ubyte").write_bytes(idx_bytes(grey[:6]))
+    Path("train-images-idx3-ubyte.gz").write_bytes(gzip.compress(idx_bytes(grey[[0, 1, 2, 3, 4, 9]])))
+    assert read(of_samples=False)[6:] == ["train-images-idx3-ubyte.gz#5"]
+
+
+@pytest.mark.parametrize("n_files", [5, 6])
+def test_a_split_gives_the_repeating_array_to_no_side(tmp_path, n_files):
+    save_files("set/photos", range(n_files))
+    np.save("set/photos.npy", IMAGES[:6])
+    split_set(tmp_path / "set", tmp_path / "out")
+    assert [path.suffix for path in Path("out").glob("*/**/*.*")] == [".png"] * 6
 
 
 def test_the_files_get_the_prompts_and_the_repeat_is_told():

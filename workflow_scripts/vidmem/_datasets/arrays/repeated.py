@@ -18,13 +18,19 @@ from typing import NamedTuple
 
 import numpy as np
 
+from ...errors import ClipError
 from ..items.guesses import Guesses, spread
 from ..items.item import Place
+from ..items.places import parse_part
+from .batches import open_batch
+from .containers.stored import copied
 
 MAX_DIFFERENCE = 1
 """In grey levels. One script rounds floating-point pixels to bytes, and another truncates them."""
 PROBED = 8
 """Pairs that are compared first. Unless most of them are equal, the others are not read."""
+BLOCK_VALUES = 2**20
+"""Numbers of two arrays that are compared at once."""
 IMAGE_FILE = ""
 """The form of a file that is a single image."""
 
@@ -177,6 +183,8 @@ def _equal_items(series: _Series, other: _Series, read: ReadFrames) -> Pairs:
         return _are_equal(read(series.place(pair[0])), read(other.place(pair[1])))
 
     in_order = [(index, index) for index in range(min(len(series), len(other)))]
+    if series.stem == other.stem and _are_identical_arrays(series, other):
+        return in_order
     if series.stem != other.stem:
         if not all(map(are_equal, in_order)):
             return []
@@ -190,6 +198,29 @@ def _equal_items(series: _Series, other: _Series, read: ReadFrames) -> Pairs:
     if not found and series.first.form == IMAGE_FILE:
         found = _in_any_order(series, other, read)
     return found if 2 * len(found) > len(in_order) else []
+
+
+def _are_identical_arrays(series: _Series, other: _Series) -> bool:
+    """Whether two arrays have the same numbers, range and layout. This is much faster than comparing their images."""
+    if series.first.form == IMAGE_FILE:
+        return False
+    try:
+        array, reading = _stored_numbers(series.place(0))
+        other_array, other_reading = _stored_numbers(other.place(0))
+        if reading != other_reading or array.shape != other_array.shape:
+            return False
+        rows = max(1, BLOCK_VALUES * len(array) // array.size)
+        blocks = (slice(start, start + rows) for start in range(0, len(array), rows))
+        return all(np.array_equal(copied(array[block]), copied(other_array[block])) for block in blocks)
+    except ClipError:
+        return False
+
+
+def _stored_numbers(place: Place) -> tuple[np.ndarray, tuple]:
+    """The array in which an item lies, and all else that determines its pixels."""
+    _, _, key, _, black, white, *where = parse_part(place.part)
+    array, layout = open_batch(place.file, key, where[0] if where else {})
+    return array, (layout, black, white)
 
 
 def _by_file_number(series: _Series, length: int) -> Pairs:

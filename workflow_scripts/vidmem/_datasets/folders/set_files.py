@@ -26,6 +26,7 @@ from .episode_lists import folder_of
 from .folder import SIDE_FILES
 from .named_files import walk_source
 from .roles import ending_of, folders_above, of_folder
+from .stored_twice import STORED_TWICE
 from .tree import is_hidden, matcher
 
 FOOTAGE_ENDINGS = IMAGE_SUFFIXES | VIDEO_SUFFIXES
@@ -68,6 +69,7 @@ class SetFiles:
         videos_of_frames: the name that a video of frames would have as a file, without an ending -> its clip id.
         archives: name -> the names of its members, in their order.
         excluded: the names that the key `exclude` matches, and those of files that hold only arrays of another side.
+        stored_twice: the names of the files with an array that repeats other items.
         own_results: the names of vidmem's own results.
     """
 
@@ -100,6 +102,7 @@ class SetFiles:
         self.excluded = set(filter(matcher(source.get("exclude", ())), self.places))
         other_side = {self._names_of(item)[0] for item in items if item.problem.startswith(OTHER_SIDE)}
         self.excluded |= other_side - self.footage.keys()
+        self.stored_twice = {self._names_of(item)[0] for item in items if item.problem.startswith(STORED_TWICE)}
         runs = (name for name in self.places if posixpath.basename(name) in OWN_SETTINGS)
         results = tuple(f"{name.rsplit('/', 2)[0]}/" for name in runs if name.split("/")[-3:-2] == ["results"])
         self.own_results = {name for name in self.places if name.startswith(results) and name not in self.footage}

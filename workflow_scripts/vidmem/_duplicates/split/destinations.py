@@ -46,6 +46,8 @@ def destinations(examples: Examples, placed: Placed, reasons: Mapping[str, str])
         if name in examples.lists:
             sides = frozenset(side for side in placed if examples.rows_about(name, clip_ids[side]))
             found[name] = Destination(sides, "a list, with the rows of each side" if sides else "none of its rows is on a side")
+        elif name in files.stored_twice and name not in files.footage:
+            found[name] = Destination(frozenset(), "it repeats other items of the set, and may hold held-out ones")
         elif own := examples.items_of([name]):
             sides = frozenset(side for side in placed if not own.isdisjoint(clip_ids[side]))
             found[name] = _of_example(examples, name, sides, reasons)

@@ -148,6 +148,8 @@ class Sides:
 
     def _is_taken_apart(self, name: str) -> bool:
         """Whether the items of an array or a TIFF stack become files. The whole file would leak to the other side."""
+        if name in self._files.stored_twice:
+            return True
         clip_ids = set(self._files.footage[name])
         kinds = {parse_part(self._files.items[clip_id].place.part)[0] for clip_id in clip_ids}
         is_divided = any(0 < len(clip_ids & own) < len(clip_ids) for own in self._clip_ids.values())

@@ -11,6 +11,8 @@ from typing import Any
 
 import yaml
 
+from ..._base.text import on_one_line
+from ..._datasets.items.item import UNREAD
 from ..._datasets.listing import list_source
 from ..._duplicates.split.folder import SplitFolder
 from ...errors import VidmemError
@@ -43,11 +45,14 @@ def settings_of_sides(run: str, sides: Mapping[str, dict[str, Any]]) -> dict[str
     settings |= {"coverage": "whole", "duplicates": "training"}
     counts, items = [], []
     for source in completed_config(settings)["corpora"]["training"]["sources"]:
-        listed = [item for item in list_source(source) if not item.problem]
+        found = list_source(source)
+        listed = [item for item in found if not item.problem]
         items += listed
         counts.append(len(listed))
         if not counts[-1]:
-            raise VidmemError("videos or images", "none", source["path"], "docs/reference/folders.md says what is read")
+            unread = (on_one_line(f"{item.name} is {item.problem}", 400) for item in found if item.problem.startswith(UNREAD))
+            hint = next(unread, "docs/reference/folders.md says what is read")
+            raise VidmemError("videos or images", "none", source["path"], hint)
     settings["shards"] = 1 if sum(counts) <= FEW_FILES else min(MAX_SHARDS, 2 + sum(counts) // FILES_PER_SHARD)
     if counts[0] > MAX_EXACT_FILES:
         lists = 2 ** round(math.log2(2 * math.sqrt(counts[0])))
