@@ -17,7 +17,7 @@ from vidmem._workflow.setup.sides import settle
 from vidmem.errors import VidmemError
 
 IMAGES = "train/t.png runs/a/0.png runs/b/0.png out/cat.png out/dog.png out/owl.jpg lr=1/0.png results/a/0.png results/b/0.png"
-ARRAYS = "samples_0.npz samples_1.npz other.npz odd[1].npz .cache/x.npz data/part_1.npz data/part_2.npz data/rest.npz"
+ARRAYS = "samples_0.npz samples_1.npz other.npz odd[1].npz .saved/x.npz data/part_1.npz data/part_2.npz data/rest.npz"
 TEXTS = "out/cat.txt out/owl.txt out/settings.json runs/notes.txt data.h5 scan.nii.gz a.csv b.csv tables/x all/x extra.yaml"
 TEXTS += " lsun/data.mdb"
 BOTH = ["samples_0.npz", "samples_1.npz"]
@@ -65,7 +65,7 @@ def samples_of(config):
         ("out/cat.png out/dog.png out/settings.json", {"out": ["cat.png", "dog.png"]}),
         ("out/owl.jpg", {"owl": ["owl.jpg"]}),
         ("lr=1", {"lr=1": ["0.png"]}),
-        ("m=odd[1].npz .cache/x.npz", {"m": [".cache/x.npz", "odd[1].npz"]}),
+        ("m=odd[1].npz .saved/x.npz", {"m": [".saved/x.npz", "odd[1].npz"]}),
     ],
 )
 def test_files_are_one_model_and_each_folder_is_one(paths, models):
@@ -105,7 +105,7 @@ def test_a_rerun_takes_new_files_and_refuses_other_ones():
     Path("other.npz").rename("samples_2.npz")
     assert samples_of(configured(line)) == {"samples": [*BOTH, "samples_2.npz"]}
     with pytest.raises(VidmemError, match="a new name for other files"):
-        configured("--training train --generated samples=odd[1].npz .cache/x.npz")
+        configured("--training train --generated samples=odd[1].npz .saved/x.npz")
 
 
 def test_a_named_file_that_is_gone_counts_as_missing():
