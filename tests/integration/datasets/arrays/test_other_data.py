@@ -96,6 +96,7 @@ UNREAD_FILES = {
     "out.dat": (lambda: batch().tobytes(), "unknown format"),
     "out.zip": (lambda: zip_bytes({"x.bin": view(0).tobytes()}), "unknown format"),
     "out.pt": (lambda: torch_bytes(batch())[:-999], "damaged"),
+    "out.safetensors": (lambda: safetensors_bytes({"x": batch()})[:-999], "damaged"),
     "cache/out.pt": (lambda: torch_bytes(batch()), "images in a cache"),
     "digits.csv": (lambda: flat_table().to_csv(), "many numbers in each row"),
     "digits.parquet": (lambda: flat_table().to_parquet(), "many numbers in each row"),

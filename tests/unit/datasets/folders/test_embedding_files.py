@@ -61,7 +61,6 @@ WITH_IMAGES = {
     "older.pkl": pickle.dumps([Image.fromarray(PIXELS)], 2),
     "dump.bin": WEIGHTS * 20 + PNG,
     "store.unknown": WEIGHTS + encoded(PIXELS, "jpeg"),
-    "out.safetensors": safetensors(b'{"images":{"dtype":"U8"}}'),
     "reports.zip": zipped({"sheet.pdf": PDF}),
 }
 WITHOUT_IMAGES = {

@@ -15,7 +15,7 @@ from ..items.item import Place
 from ..items.places import MEMBER, part_text
 from .containers.opening import open_container
 from .containers.stored import Container, StoredArray
-from .hints import OTHER_DATA, words_of
+from .hints import CACHE_FOLDER, OTHER_DATA, words_of
 from .layout import SIDE, Layout, axes_of, find_layout, layout_of, shows_pictures
 from .neighbours import share_edges
 from .other_data import Setting, has_plausible_size, is_other_data, is_weight
@@ -56,7 +56,7 @@ def batches_in(container: Container, setting: Setting, sequences: str) -> tuple[
     arrays = {key: stored for key, stored in container.arrays.items() if not is_weight(key, stored)}
     setting = setting._replace(has_weights=len(arrays) < len(container.arrays))
     batches = []
-    unread = dict(container.opaque)
+    unread = {} if CACHE_FOLDER.search(setting.file) else dict(container.opaque)
     for key, stored in arrays.items():
         if not has_plausible_size(stored):
             continue

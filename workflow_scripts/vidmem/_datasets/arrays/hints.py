@@ -57,3 +57,10 @@ def suggests_other_data(name: str) -> bool:
     if name.lower().endswith((".npy", ".npz")):  # hardly anybody saves weights so, and samples are named after their model
         return not words & IMAGES and bool(words & OTHER_DATA)
     return not suggests_images(name) and (name.lower().endswith(WEIGHT_ENDINGS) or bool(words & (WEIGHTS | OTHER_DATA)))
+
+
+def is_damaged_other_data(name: str, start: bytes) -> bool:
+    """The same for a damaged file of arrays, such as weights that are being written. Its first keys count, not its ending."""
+    if re.search(rb"weight|lora_|state_dict|ss_[a-z]|modelspec", start) and not suggests_images(name):
+        return True
+    return suggests_other_data(re.sub(r"\.(safetensors|pth)$", "", name))

@@ -13,12 +13,13 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ...errors import ClipError
 from ..arrays.containers.signatures import may_be_container
-from ..arrays.hints import CACHE_FOLDER, LATENTS, suggests_images, suggests_other_data, words_of
+from ..arrays.hints import CACHE_FOLDER, LATENTS, is_damaged_other_data, suggests_images, words_of
 from ..arrays.sides import Side, sides_of
 from ..items.guesses import Guesses, spread
 from ..items.item import UNREAD, UNREAD_ARRAYS, Item, Place
 from ..items.places import ARRAY, parse_part, part_text
 from .captions import Caption
+from .embedding_files import embedding_files
 from .endings import rules_out_arrays
 from .sequences import FEWEST, KEPT_APART, NONE, ROUGH, SMOOTH, continuity, rate_of
 from .tree import ARRAYS, Tree, is_archive
@@ -140,10 +141,15 @@ class ArrayFiles:
             setting = Setting(name, False, shown, bool(self._source.get("of_samples")))
             batches, unread = batches_in(container, setting, self._source["sequences"])
         except ClipError as error:
-            # A trainer may be writing its weights just now.
             is_sidecar = namesake is not None and not self._source.get("of_samples")
-            return {} if is_sidecar or suggests_other_data(name) else {"fault": [error.status, error.reason]}
+            is_other = is_sidecar or is_damaged_other_data(name, self._tree.start(path))
+            return {} if is_other else {"fault": [error.status, error.reason]}
+        if container.opaque and not batches and self._has_encoded_images(path):
+            return {}  # embedding_files names it
         return {"batches": batches, "unread": unread} if batches or unread else {}
+
+    def _has_encoded_images(self, path: Path) -> bool:
+        return bool(embedding_files(self._tree, [path], self._footage, bool(self._source.get("of_samples"))))
 
     def _listed(self) -> dict[Path, list[Listed]]:
         from ..arrays.batches import Batch
