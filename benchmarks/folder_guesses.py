@@ -17,7 +17,7 @@ import pandas as pd
 from PIL import Image
 
 sys.path.insert(0, str(Path(__file__).parents[1] / "workflow_scripts"))
-from vidmem._datasets.formats.contents import glimpses
+from vidmem._datasets.folders.contents import glimpses
 from vidmem._datasets.layouts import is_still
 from vidmem._datasets.own_layouts import list_folder
 from vidmem._datasets.samples.listing import list_made

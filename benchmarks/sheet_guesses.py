@@ -18,7 +18,7 @@ from PIL import Image
 
 sys.path[:0] = [str(Path(__file__).parents[1] / folder) for folder in ("workflow_scripts", "tests/support")]
 from labelled_sheets import KINDS, least_overlap, sheet, subplots
-from vidmem._datasets.formats.contents import glimpses
+from vidmem._datasets.folders.contents import glimpses
 from vidmem._datasets.samples.listing import list_made
 
 SHAPES = ((1, 2), (1, 4), (2, 2), (2, 3), (3, 4))

@@ -14,9 +14,9 @@ from .._video.decode import WORTH, is_picture
 from .._video.reels import open_footage
 from .._video.tiff.pages import is_stack
 from ..errors import ClipError, VidmemError
+from .folders.contents import content_at
 from .folders.tiff_pages import as_pages
 from .folders.tree import is_packed
-from .formats.contents import content_at
 from .items.item import Item, Place
 from .layouts import is_still
 from .listing import list_source

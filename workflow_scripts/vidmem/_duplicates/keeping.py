@@ -12,7 +12,7 @@ import pandas as pd
 
 from .._base.groups import both_ways, components
 from .._base.machine.faults import suppress_file_faults
-from .._datasets.formats.contents import content_at
+from .._datasets.folders.contents import content_at
 from .._datasets.items.item import Place
 from .._verify.grades import COPY, SCENE, UNRELATED
 from ..errors import ClipError

@@ -13,7 +13,7 @@ import pandas as pd
 
 from .._base.machine.system import legal_name, relative
 from .._base.store import save_csv, write_atomic
-from .._datasets.arrays.sides import array_name
+from .._datasets.folders.array_sides import array_name
 from .._datasets.folders.episode_lists import folder_of
 from .._datasets.folders.set_files import loose_files
 from .._datasets.items.item import Item, readable

@@ -9,7 +9,7 @@ from typing import Any
 import pandas as pd
 
 from .._base.machine.faults import suppress_file_faults
-from .._datasets.arrays.sides import NAMED_ARRAYS, OTHER_SIDE, TEST_ARRAYS, array_name
+from .._datasets.folders.array_sides import NAMED_ARRAYS, OTHER_SIDE, TEST_ARRAYS, array_name
 from .._datasets.listing import listed_items
 from .._datasets.samples.listing import as_source
 from ..errors import VidmemError

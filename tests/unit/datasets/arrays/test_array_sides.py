@@ -2,7 +2,7 @@
 
 import pytest
 
-from vidmem._datasets.arrays.sides import NAMED_ARRAYS, sides_of
+from vidmem._datasets.folders.array_sides import NAMED_ARRAYS, sides_of
 
 SPLITS = [
     ("mnist.npz:x_train", "mnist.npz:x_test mnist.npz:x_val"),

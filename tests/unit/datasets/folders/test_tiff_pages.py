@@ -15,7 +15,7 @@ from PIL import Image
 
 from packed_footage import read, source_of
 from trainer_folders import animated, encoded, fill, footage, listed, pan, read_all, view
-from vidmem._datasets.formats.contents import glimpses
+from vidmem._datasets.folders.contents import glimpses
 from vidmem._datasets.items.item import UNREAD
 from vidmem._datasets.listing import list_source
 from vidmem._datasets.samples.listing import list_made

@@ -9,7 +9,7 @@ import pytest
 from array_files import cifar_python_bytes, npy_bytes, npz_bytes, tar_bytes
 from trainer_folders import fill, listed, view
 from vidmem._api.inputs import many_items
-from vidmem._datasets.arrays.sides import array_name
+from vidmem._datasets.folders.array_sides import array_name
 from vidmem._datasets.listing import listed_items
 from vidmem._datasets.samples.listing import as_source
 from vidmem._report.named_arrays import named_sample_arrays, named_training_arrays

@@ -1,1 +1,4 @@
-"""Images and videos that are stored as arrays or tensors. `containers` reads the file formats."""
+"""Images and videos that are stored as arrays or tensors.
+
+Start with batches.py. `containers` reads the file formats, and ../folders/array_files.py lists the items.
+"""

@@ -14,10 +14,10 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from ...errors import ClipError
 from ..arrays.containers.signatures import may_be_container
 from ..arrays.hints import CACHE_FOLDER, LATENTS, is_damaged_other_data, suggests_images, words_of
-from ..arrays.sides import Side, sides_of
 from ..items.guesses import Guesses, spread
 from ..items.item import UNREAD, UNREAD_ARRAYS, Item, Place
 from ..items.places import ARRAY, parse_part, part_text
+from .array_sides import Side, sides_of
 from .captions import Caption
 from .embedding_files import embedding_files
 from .endings import rules_out_arrays
@@ -239,6 +239,6 @@ class ArrayFiles:
 
 
 def _glimpse(place: Place) -> np.ndarray | None:
-    from ..formats.contents import glimpses
+    from .contents import glimpses
 
     return next(iter(glimpses(place)), None)

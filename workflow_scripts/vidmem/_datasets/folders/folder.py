@@ -19,7 +19,6 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from ..._base.folder_walk import ATTRIBUTES, Entry
 from ..._video.headers import is_animated
 from ...errors import ClipError
-from ..arrays.sides import OTHER_SIDE
 from ..items.guesses import Guesses, spread
 from ..items.item import (
     IMAGE_SUFFIXES,
@@ -40,6 +39,7 @@ from ..trainers.other_trainers import OTHER_TRAINER
 from ..trainers.sample_names import read_paths
 from ..trainers.saved_inputs import saved_inputs
 from .array_files import ArrayFiles
+from .array_sides import OTHER_SIDE
 from .captions import Caption, FolderCaptions
 from .embedding_files import EMBEDDED_IMAGES, embedding_files, why_member_embeds
 from .folder_segments import FolderSegments
@@ -324,7 +324,7 @@ class Folder:
 
     def _continuity(self, paths: Sequence[Path], forced: bool) -> int:
         def frame(number: int) -> np.ndarray | None:
-            from ..formats.contents import glimpses
+            from .contents import glimpses
 
             return next(iter(glimpses(self.tree.place(paths[number]))), None)
 

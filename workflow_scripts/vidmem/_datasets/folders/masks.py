@@ -46,7 +46,7 @@ def looks_like_mask(place: Place) -> bool:
     """Whether an image is grey and mostly black or white, or has no more than 16 colours."""
     import numpy as np
 
-    from ..formats.contents import glimpses
+    from .contents import glimpses
 
     for frame in glimpses(place):
         pixels = frame[:: 1 + len(frame) // 128, :: 1 + frame.shape[1] // 128].reshape(-1, 3).astype(int)

@@ -17,10 +17,10 @@ from ..._base.machine.faults import suppress_file_faults
 from ..._base.machine.system import relative
 from ..._video.files import check_readable
 from ...errors import ClipError
-from ..arrays.sides import OTHER_SIDE
 from ..formats.archives import open_archive, read_member
 from ..items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, Place
 from ..items.places import ARRAY, FRAMES, MEMBER, PAGE, Runs, files_of, frames_from, parse_part, part_text, runs_of
+from .array_sides import OTHER_SIDE
 from .caption_lists import PATH_LISTS, PROMPT_LISTS
 from .episode_lists import folder_of
 from .folder import SIDE_FILES

@@ -128,7 +128,7 @@ def _checkpoint(parts: NameParts | None) -> tuple[int | None, int | None] | None
 def _frames_at(place: Place) -> Iterator[np.ndarray | None]:
     """See ReadFrames."""
     from ..._video.reels import Reel
-    from ..formats.contents import content_at, glimpses
+    from .contents import content_at, glimpses
 
     if names_image(place):
         yield next(iter(glimpses(place)), None)

@@ -67,7 +67,7 @@ def _panels(file: str, place: Place) -> list[_Panel]:
     import cv2
 
     from ..._video.separators import rows_of_lines, spans_between_lines
-    from ..formats.contents import glimpses
+    from ..folders.contents import glimpses
 
     frames = glimpses(place)
     if not frames:

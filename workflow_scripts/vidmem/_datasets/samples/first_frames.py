@@ -106,7 +106,7 @@ class FirstFrames:
         """The name of the image that the first frame of a sample shows, perhaps cropped or stretched; '' for none."""
         from ..._video.crops import find_view
         from ..._video.frames import crop_fraction
-        from ..formats.contents import glimpses
+        from ..folders.contents import glimpses
 
         frames = glimpses(item.place)
         if not frames:
@@ -120,7 +120,7 @@ class FirstFrames:
 
     @cached_property
     def _pixels(self) -> dict[str, np.ndarray]:
-        from ..formats.contents import glimpses
+        from ..folders.contents import glimpses
 
         pixels = {}
         for name, path in self.images.items():

@@ -148,7 +148,7 @@ def _checked(path: Path, where: str, guesses: Guesses) -> str:
     """The path of an input. Raises VidmemError if it is missing or cannot be decoded."""
 
     def is_readable() -> bool:
-        from ..formats.contents import glimpses
+        from ..folders.contents import glimpses
 
         return bool(glimpses(Place(str(path))))
 

@@ -23,7 +23,7 @@ from ...errors import VidmemError
 from ..folders.folder import SIDE_FILES
 from ..folders.tiff_pages import as_pages
 from ..folders.tree import is_hidden, is_packed, matcher
-from ..items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, file_state, parse_place, readable
+from ..items.item import IMAGE_SUFFIXES, UNREAD, VIDEO_SUFFIXES, Item, file_state, parse_place, readable
 from ..listing import LISTED_FILES
 from ..own_layouts import PATH, list_folder
 from .comparisons import generated_panels
@@ -156,7 +156,8 @@ def stray_files(name: str, model: dict) -> list[str]:
 
 
 def _is_stray(place: str, item: Item) -> bool:
-    return item.problem.startswith(SIDE_FILES) or (bool(item.problem) and is_hidden(place))
+    is_lost = bool(item.problem) and not item.problem.startswith(UNREAD)  # a hidden file is opened only on request
+    return item.problem.startswith(SIDE_FILES) or (is_lost and is_hidden(place))
 
 
 def _folder_items(name: str, model: dict) -> Iterator[tuple[str, Item]]:

@@ -105,7 +105,7 @@ def _look(place: Place, grid: str) -> dict[str, Any]:
     from ..._video.lattices import filled_cells, lattices_of
     from ..._video.sheet_signs import has_rows_of_objects, seems_sheet
     from ..._video.sheets import all_layouts, stated_layout
-    from ..formats.contents import glimpses
+    from ..folders.contents import glimpses
 
     frames = glimpses(place)
     if not frames:

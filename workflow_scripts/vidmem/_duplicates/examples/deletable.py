@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
-from ..._datasets.arrays.sides import array_name
+from ..._datasets.folders.array_sides import array_name
 from ..._datasets.folders.media_tables import TABLES
 from ..._datasets.folders.roles import ending_of
 from ..._datasets.folders.trainer_folders import WEIGHTS

@@ -9,7 +9,7 @@ from collections import defaultdict
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from ..._datasets.arrays.sides import TEST_ARRAYS
+from ..._datasets.folders.array_sides import TEST_ARRAYS
 from ..._datasets.folders.episode_lists import TRAINING, Placed, episode_files
 from ..._datasets.folders.roles import CACHES, ending_of, folders_above, of_folder
 from ..._datasets.folders.set_files import is_footage

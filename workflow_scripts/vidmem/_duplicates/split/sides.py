@@ -18,13 +18,13 @@ from ..._base.lists.caption_text import decode_text
 from ..._base.machine.faults import raise_if_machine_fault
 from ..._base.machine.system import legal_name
 from ..._datasets.folders.caption_lists import PROMPT_LISTS
+from ..._datasets.folders.contents import content_at
 from ..._datasets.folders.episode_lists import Placed
 from ..._datasets.folders.folder import REPEATED
 from ..._datasets.folders.namesakes import is_tar
 from ..._datasets.folders.roles import ending_of, folders_above
 from ..._datasets.folders.set_files import is_footage
 from ..._datasets.formats.archives import read_member
-from ..._datasets.formats.contents import content_at
 from ..._datasets.items.item import VIDEO_SUFFIXES, Item
 from ..._datasets.items.places import ARRAY, PAGE, parse_part
 from ..._video.files import check_readable, state_of

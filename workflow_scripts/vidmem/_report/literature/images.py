@@ -15,7 +15,7 @@ import pandas as pd
 
 from ..._base.clip_table import usable
 from ..._base.text import short_name
-from ..._datasets.formats.contents import content_at
+from ..._datasets.folders.contents import content_at
 from ..._datasets.items.item import Item
 from ..._datasets.items.places import is_joined, is_stack
 from ..._datasets.listing import find_items

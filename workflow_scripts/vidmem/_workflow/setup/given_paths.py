@@ -7,7 +7,7 @@ import os
 from pathlib import Path
 
 from ..._base.text import on_one_line
-from ..._datasets.arrays.sides import array_name
+from ..._datasets.folders.array_sides import array_name
 from ..._datasets.folders.episode_lists import is_episode_list
 from ..._datasets.folders.tree import is_packed, matcher
 from ..._datasets.folders.unread_files import remedy_of

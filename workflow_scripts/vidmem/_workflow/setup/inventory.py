@@ -14,7 +14,8 @@ from ..._base.machine.faults import suppress_file_faults
 from ..._base.text import on_one_line, short_name, some
 from ..._config.schema import Config
 from ..._datasets.arrays.range_words import range_in_words, range_of_item
-from ..._datasets.arrays.sides import OTHER_SIDE, TEST_ARRAYS, array_name
+from ..._datasets.folders.array_sides import OTHER_SIDE, TEST_ARRAYS, array_name
+from ..._datasets.folders.contents import content_at
 from ..._datasets.folders.folder import FORKED, NO_FOOTAGE, PREVIEW, SAVED_INPUT, SIDE_FILES
 from ..._datasets.folders.lerobot import EPISODES, LEFTOVER, UNKNOWN_EPISODES
 from ..._datasets.folders.logged_samples import EVENT_FILES
@@ -23,7 +24,6 @@ from ..._datasets.folders.sequences import FEW_IMAGES, PHOTOGRAPHS
 from ..._datasets.folders.stored_twice import STORED_TWICE
 from ..._datasets.folders.tiff_pages import TIFF_PAGES
 from ..._datasets.folders.tree import HIDDEN, MASK, is_hidden
-from ..._datasets.formats.contents import content_at
 from ..._datasets.items.guesses import spread
 from ..._datasets.items.item import UNREAD, Item, names_image
 from ..._datasets.items.places import MEMBER, parse_part

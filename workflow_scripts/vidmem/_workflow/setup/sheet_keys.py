@@ -61,7 +61,7 @@ def training_sizes(sources: Iterable[Config]) -> list[list[int]]:
 
 
 def _size_at(place: Place) -> tuple[int, ...]:
-    from ..._datasets.formats.contents import glimpses
+    from ..._datasets.folders.contents import glimpses
 
     frames = glimpses(place)
     return frames[0].shape[:2] if frames else ()
@@ -93,7 +93,7 @@ def _alike(grids: Iterable[Place], images: Iterable[Place]) -> list[bool]:
     import cv2
     import numpy as np
 
-    from ..._datasets.formats.contents import glimpses
+    from ..._datasets.folders.contents import glimpses
 
     def small(place: Place) -> tuple[np.ndarray, float]:
         frames = glimpses(place) or [np.zeros((THUMBNAIL_PIXELS, THUMBNAIL_PIXELS, 3), np.uint8)]

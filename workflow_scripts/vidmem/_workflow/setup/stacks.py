@@ -75,6 +75,6 @@ def _are_images(samples: Sequence[Item]) -> bool:
 
 
 def _is_grey(item: Item) -> bool:
-    from ..._datasets.formats.contents import glimpses
+    from ..._datasets.folders.contents import glimpses
 
     return any((frame == frame[..., :1]).all() for frame in glimpses(item.place))

@@ -16,6 +16,8 @@ from ..._video.reels import Reel, digest_of, open_footage
 from ..._video.tiff.extraction import page_file
 from ..._video.tiff.pages import Page
 from ...errors import ClipError
+from ..formats.cells import cell_bytes
+from ..formats.event_files import image_bytes
 from ..items.guesses import spread
 from ..items.item import Place, names_image
 from ..items.places import (
@@ -32,8 +34,6 @@ from ..items.places import (
     parse_part,
     runs_of,
 )
-from .cells import cell_bytes
-from .event_files import image_bytes
 
 Content = File | np.ndarray | Reel
 """An array is an image, uint8 [1, H, W, 3]."""
@@ -45,7 +45,7 @@ def content_at(place: Place, look: Look = USUAL) -> Content:
     """The footage at a place whose part is '' or of part_text. Raises ClipError if it is not there."""
     path, (kind, *values) = Path(place.file), parse_part(place.part)
     if kind == MEMBER:
-        from .archives import read_member
+        from ..formats.archives import read_member
 
         return read_member(path, values[0])
     if kind == PAGE:
@@ -71,20 +71,20 @@ def _of_page(path: Path, offset: int, plane: int, member: str) -> bytes:
 @lru_cache(maxsize=2)
 def _stack_in(archive: Path, member: str, state: tuple[int, ...]) -> bytes:
     """A member is unpacked once for all its pages."""
-    from .archives import read_member
+    from ..formats.archives import read_member
 
     return read_member(archive, member)
 
 
 @lru_cache(maxsize=4)
 def _runs_in(archive: Path, state: tuple[int, ...]) -> Runs:
-    from .archives import open_archive
+    from ..formats.archives import open_archive
 
     return runs_of(open_archive(archive).members)
 
 
 def _frames(place: Place, look: Look, rate: float, last: int, skipped: list[int], member: str) -> Reel:
-    from .archives import read_member
+    from ..formats.archives import read_member
 
     path = Path(place.file)
     check_file(path)

@@ -13,8 +13,8 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cache, cached_property
 from typing import Any, NamedTuple
 
-from ..folders.tree import matcher
-from .names import Name, Says, read_name
+from ..arrays.names import Name, Says, read_name
+from .tree import matcher
 
 OTHER_SIDE = "an array of another side"
 """How the problem of an array begins that is left out."""
