@@ -91,6 +91,19 @@ def test_another_size_has_a_reason_until_the_corpus_states_that_of_the_samples(t
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("side", ["training", "samples"])
+def test_a_side_of_an_unknown_range_gives_no_number_and_names_the_option(tmp_path, sets, side):
+    for name, images in sets.items():
+        for file in (tmp_path / name).iterdir():
+            file.unlink()
+        np.save(tmp_path / name / "images.npy", (images[:4] - 128.0) / 50 if name == side else images[:4])
+    table, told = literature(tmp_path)
+    assert pd.isna(table.loc[0, "f_mem"])
+    assert "-levels" in table.loc[0, "reason"]
+    assert "images.npy" in told
+
+
+@pytest.mark.slow
 def test_other_models_change_no_number_of_the_images(tmp_path, sets):
     write(tmp_path / "videos/film.mp4", seconds("one", 0, 1))
     (tmp_path / "large").mkdir()

@@ -101,7 +101,7 @@ def _notes(table: pd.DataFrame) -> Iterator[str]:
             yield f"Training items that could not be read, and are left out: {row.n_training_unread:,}."
         if row.n_not_compared:
             yield f"{row.label}: {row.n_not_compared:,} of {row.n + row.n_not_compared:,} were not compared, and are left out."
-        if row.not_read and row.set != TRAINING:
+        if row.not_read not in row.reason and row.set != TRAINING:
             yield f"These numbers are incomplete: {row.not_read}."
         if pd.notna(row.n_images):
             yield from _pixel_notes(row)

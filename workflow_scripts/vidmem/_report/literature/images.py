@@ -17,7 +17,7 @@ from ..._base.clip_table import usable
 from ..._base.text import short_name
 from ..._datasets.folders.contents import content_at
 from ..._datasets.items.item import Item
-from ..._datasets.items.places import is_joined, is_stack
+from ..._datasets.items.places import ARRAY, is_joined, is_stack, parse_part
 from ..._datasets.listing import find_items
 from ..._datasets.reading import Wanted, wanted_of
 from ..._datasets.recording import Recording
@@ -119,6 +119,8 @@ class Images:
             if self.listed is None:
                 return self._run.frames.of(self._name, frame.clip_id)[0]
             item, wanted = self.item_of(frame.clip_id)
+            if parse_part(item.place.part)[0] == ARRAY and not item.crop:  # a recording would convert and hash it twice
+                return cast(np.ndarray, content_at(item.place, wanted.look))[0]
             recording = Recording.of_item(item, replace(wanted, size=(sys.maxsize, sys.maxsize)))
             if recording.fps:
                 raise self._is_video(frame.clip_id)

@@ -43,12 +43,14 @@ def literature_table(run: Results) -> pd.DataFrame:
     """A table of COLUMNS. A number that is not defined is missing, and `reason` says why.
 
     Raises:
-        VidmemError: no training item or no sample could be read, or an image cannot be read again.
+        VidmemError: nothing was compared, and no unread file explains it; or an image cannot be read again.
     """
     rows = [row for corpus in run.corpora for row in _rows_of_corpus(run, corpus)]
     table = pd.DataFrame(rows, columns=COLUMNS).astype(dict.fromkeys(OPTIONAL_INTEGERS, "Int64"))
-    if not table.loc[table["set"] == SAMPLES, "n"].any():
-        raise VidmemError("a sample that can be compared", "none", str(run.root), "vidmem audit says why")
+    samples = table[table["set"] == SAMPLES]
+    if not samples["n"].any() and samples["not_read"].eq("").all():
+        expected = "a sample that can be compared" if table["n_training"].any() else "a training item that can be read"
+        raise VidmemError(expected, "none", str(run.root), "vidmem audit says why")
     return table
 
 
@@ -56,15 +58,20 @@ def _rows_of_corpus(run: Results, corpus: str) -> Iterator[dict[str, Any]]:
     about = _about_corpus(run, corpus)
     models = [name for name, model in run.models.items() if model["corpus"] == corpus]
     scores = {Side(model, SAMPLES): sample_scores(run, model) for model in models}
-    scores |= {Side("", name): of_set for name, of_set in real_scores(run, corpus).items()}
-    pixels = search_pixels(run, corpus, {side: list(of_side.dropna().index) for side, of_side in scores.items()})
+    pixels = PixelSearch()
+    if about["n_training"]:
+        scores |= {Side("", name): of_set for name, of_set in real_scores(run, corpus).items()}
+        pixels = search_pixels(run, corpus, {side: list(of_side.dropna().index) for side, of_side in scores.items()})
     for side, of_side in scores.items():
         about_side = (
             about
             | side._asdict()
             | {"search": _search_of(run, corpus, side), "not_read": "; ".join(_not_read(run, corpus, side))}
         )
-        yield about_side | _numbers(run, side, of_side, pixels)
+        row = about_side | _numbers(run, side, of_side, pixels)
+        if side.model and not row["n"] and row["not_read"]:
+            row["reason"] += f"; {row['not_read']}"
+        yield row
         for checkpoint, clip_ids in _checkpoints(run, side.model):
             yield about_side | checkpoint | _numbers(run, side, of_side[clip_ids], pixels)
 
@@ -72,8 +79,6 @@ def _rows_of_corpus(run: Results, corpus: str) -> Iterator[dict[str, Any]]:
 def _about_corpus(run: Results, corpus: str) -> dict[str, Any]:
     name = f"corpus-{corpus}"
     counts = counts_of(run, corpus)
-    if not counts.n_training_read:
-        raise VidmemError("a training item that can be read", "none", f"corpus {corpus}", "vidmem audit says why")
     audit = Audit(dict(run.settings))
     return {
         "corpus": corpus,
