@@ -183,3 +183,13 @@ def test_sources_are_asked_for_only_where_they_could_change_the_answer(n_real, n
     samples = rows_of(40, rare=n_rare)
     real = held_out(n_real, high=3 * n_real // 4)
     assert ("--sources" in answer_on(samples, real).grounds.remedy) == could_decide
+
+
+def test_findings_do_not_depend_on_how_many_samples_are_judged_at_once(monkeypatch):
+    one = searched()
+    pairs = [one.matches.assign(query=name, score=[0.9 - number / 9, number / 9]) for number, name in enumerate("sxyzw")]
+    samples = clip_table(clip_row({}, clip_id=name, status="ok") for name in "zsuvxyw")
+    several = replace(one, samples=samples, matches=pd.concat(pairs))
+    whole = sample_findings(several)
+    monkeypatch.setattr("vidmem._decide.samples.SAMPLES_AT_ONCE", 2)
+    pd.testing.assert_frame_equal(sample_findings(several), whole)

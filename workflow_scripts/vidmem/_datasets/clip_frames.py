@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from functools import cached_property
+from functools import cache, cached_property
 from pathlib import Path
 from typing import NamedTuple
 
 import numpy as np
 import pandas as pd
 
+from .._base.array_rows import ArrayRows
 from .._base.clip_shards import ClipShards
 from .._base.shards import load_shards
 from .._base.store import CheckedArray, stacked
@@ -236,10 +237,20 @@ class Frames:
     def middle_frames(self, name: str, clip_ids: Sequence[str]) -> list[np.ndarray]:
         """The middle frame of some clips of a set, uint8 [H, W, 3] each."""
         self.look_up(name, clip_ids)
-        videos = {clip_id: self.recording(name, clip_id) for clip_id in clip_ids}
+        found = {}
+        rows_of = cache(ArrayRows)  # with a map, all blocks around these frames would stay in memory
+        for clip_id in clip_ids:
+            if (clip := self._known.get((name, clip_id))) and clip.place:
+                path, first, count = clip.place
+                middle = first + count // 2
+                found[clip_id] = rows_of(path)[middle : middle + 1][0]
+        videos = {clip_id: self.recording(name, clip_id) for clip_id in clip_ids if clip_id not in found}
         places = [(clip_id, video.frames // 2 if video else 0) for clip_id, video in videos.items()]
         self.read_around(name, places, 1, True)
-        return [own[len(own) // 2] for own, _ in (self.around(name, *place, 1, True) for place in places)]
+        for clip_id, frame in places:
+            own, _ = self.around(name, clip_id, frame, 1, True)
+            found[clip_id] = own[len(own) // 2]
+        return [found[clip_id] for clip_id in dict.fromkeys(clip_ids)]
 
     def fps(self, name: str, clip_id: str) -> float:
         """Frames per second of a clip."""

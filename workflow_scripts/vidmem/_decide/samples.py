@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 import pandas as pd
@@ -24,6 +24,8 @@ NO_SCORE_REASONS = {
     "entropy": "it moves as one whole",
 }
 """Why the natural motion filter gives no score -> the same in words."""
+SAMPLES_AT_ONCE = 1000
+"""Samples that are judged together. Meanwhile their pairs are dictionaries, which take some 20 kB for each sample."""
 
 
 @dataclass(frozen=True)
@@ -60,8 +62,36 @@ Opinion = Callable[[str, str], Mapping[str, Any]]
 
 def sample_findings(searched: Searched, opinion: Opinion = lambda *_: {}) -> pd.DataFrame:
     """The table of findings for some samples, by one kind."""
+    all_kept = _kept_pairs(searched)
+    about = {"kind": searched.kind, "role": SAMPLE, "threshold": searched.threshold}
+    listed = []
+    others = []
+    for part in _parts(searched):
+        is_own = slice(None) if part is searched else all_kept["sample"].isin(part.samples["clip_id"])
+        kept = all_kept[is_own].to_dict("records")
+        rows = _listed_rows(part, kept, opinion)
+        further = _other_pairs(part, kept, rows, opinion)
+        table = findings_from(pd.DataFrame(rows + further).assign(**about))
+        listed.append(table.iloc[: len(rows)])
+        others.append(table.iloc[len(rows) :].assign(order=[pair["order"] for pair in further]))
+    return stacked([*listed, stacked(others).sort_values("order").drop(columns="order")])
+
+
+def _parts(searched: Searched) -> Iterator[Searched]:
+    """What was found for SAMPLES_AT_ONCE samples at a time."""
+    if len(searched.samples) <= SAMPLES_AT_ONCE:
+        yield searched
+        return
+    tables = {name: table for name in ("matches", "segments", "verification") if (table := getattr(searched, name)) is not None}
+    for first in range(0, len(searched.samples), SAMPLES_AT_ONCE):
+        samples = searched.samples.iloc[first : first + SAMPLES_AT_ONCE]
+        own = {name: table[table["query"].isin(samples["clip_id"])] for name, table in tables.items()}
+        yield replace(searched, samples=samples, **own)
+
+
+def _listed_rows(searched: Searched, kept: Sequence[Segment], opinion: Opinion) -> list[Segment]:
+    """The rows of each sample, in the order of the samples."""
     tests = _by_key(_verification(searched), "query")
-    kept = _kept_pairs(searched)
     segments = _judged_segments(searched, kept, tests, opinion)
     matches = searched.matches[searched.matches["metric"] == searched.metric]
     how_found = matches.drop_duplicates("query").set_index("query")[["preset", "search", "natural"]].to_dict("index")
@@ -83,8 +113,7 @@ def sample_findings(searched: Searched, opinion: Opinion = lambda *_: {}) -> pd.
                 note = "nothing to compare"
             found = [{"counted": True, "listed": True, "note": note}]
         rows += [row | about for row in found]
-    rows += _other_pairs(searched, kept, rows, opinion)
-    return findings_from(pd.DataFrame(rows).assign(kind=searched.kind, role=SAMPLE, threshold=searched.threshold))
+    return rows
 
 
 def _verification(searched: Searched) -> pd.DataFrame:
@@ -185,14 +214,15 @@ def _is_moment(segment: Segment) -> bool:
     return segment["fit"] == 0 or (segment["grade"] == SCENE and segment["speed"] != 1)
 
 
-def _kept_pairs(searched: Searched) -> list[Segment]:
+def _kept_pairs(searched: Searched) -> pd.DataFrame:
     """Every pair that has a score, once: the matches that the search has kept, and each sample with its prompt's item."""
     kept = [searched.matches[searched.matches["metric"] == searched.metric]]
     if searched.with_targets is not None:
         kept.append(searched.with_targets[searched.with_targets["metric"] == searched.metric + OWN])
     pairs = stacked([table[["query", "reference", "score", "query_frame", "reference_frame", "view"]] for table in kept])
     pairs = pairs[(pairs["reference"] != "") & pairs["score"].notna()].rename(columns=FROM_SEARCH_COLUMNS)
-    return pairs.sort_values("score", ascending=False, kind="stable").drop_duplicates(["sample", "source"]).to_dict("records")
+    pairs = pairs.sort_values("score", ascending=False, kind="stable").drop_duplicates(["sample", "source"])
+    return pairs.assign(order=range(len(pairs)))
 
 
 def _other_pairs(searched: Searched, kept: Sequence[Segment], rows: Sequence[Segment], opinion: Opinion) -> list[Segment]:

@@ -66,9 +66,11 @@ def _rows(run: Results, model: str, kinds: Sequence[str]) -> Iterator[dict[str, 
     findings = findings_of(run, f"generated-{model}")
     findings = findings[findings["listed"] & findings["kind"].isin(kinds)]
     findings = findings.assign(contested=is_contested(findings))
+    columns = findings.columns.tolist()
     samples = _by_id(run.clips(f"generated-{model}"), findings["sample"])
     sources = _by_id(matched_clips(run, run.models[model]["corpus"]), findings["source"])
-    for pair in findings.to_dict("records"):
+    for values in findings.itertuples(index=False, name=None):  # to_dict would hold all rows at once
+        pair = dict(zip(columns, values))
         sample = samples[pair["sample"]]
         row = {name: pair[name] for name in ("kind", "score", "threshold", "view", "grade", "finding", *FLAGS)}
         row["model"] = model

@@ -16,6 +16,8 @@ from ..errors import VidmemError
 
 TILE = 4096  # reference rows multiplied at once: the products of a thousand queries then stay in the processor's cache
 CLIP_TILE = 768  # reference rows multiplied at once when clips are searched: each product is read again straight away
+QUERIES_AT_ONCE = 2048  # query clips multiplied at once, so that memory does not grow with queries times references
+MAX_HELD_SCORES = 2**22  # scores of pairs of clips from which only the best are kept; choosing them takes 17 bytes each
 MIN_LOOPED_VALUES = 1024  # mean values in a run of rows from which a loop over the runs is faster than reduceat
 
 
@@ -83,26 +85,46 @@ def search_clips(queries: np.ndarray, counts: np.ndarray, blocks: Iterable[tuple
     if k < 1:
         raise VidmemError("k >= 1", k, "search_clips")
     best, counts = _nothing_found(len(counts), k), _checked_counts(counts)
-    columns = np.ascontiguousarray(np.asarray(queries, dtype=np.float32).T)
-    first, buffer = 0, np.empty(0, np.float32)
+    queries = np.asarray(queries)
+    groups = [slice(start, start + QUERIES_AT_ONCE) for start in range(0, len(counts), QUERIES_AT_ONCE)]
+    parts = np.split(queries, np.cumsum(counts)[QUERIES_AT_ONCE - 1 : -1 : QUERIES_AT_ONCE])
+    columns = [np.ascontiguousarray(part.T, dtype=np.float32) for part in parts]
+    first = 0
     for vectors, frames in blocks:
-        if vectors.shape[1] != len(columns):
-            raise VidmemError(f"references of length {len(columns)}", vectors.shape, "search_clips", "mixed presets?")
+        if vectors.shape[1] != queries.shape[1]:
+            raise VidmemError(f"references of length {queries.shape[1]}", vectors.shape, "search_clips", "mixed presets?")
         frames = _checked_counts(frames)
-        maxima, edges, at = [], np.r_[0, np.cumsum(frames)], 0
-        while len(counts) and at < len(frames):
-            end = max(at + 1, int(np.searchsorted(edges, edges[at] + CLIP_TILE, side="right")) - 1)
-            tile = np.asarray(vectors[edges[at] : edges[end]], dtype=np.float32)
-            if buffer.size < len(tile) * columns.shape[1]:
-                buffer = np.empty(len(tile) * columns.shape[1], np.float32)
-            products = np.matmul(tile, columns, out=buffer[: len(tile) * columns.shape[1]].reshape(len(tile), -1))
-            by_reference = _largest_of_runs(products, frames[at:end])
-            maxima.append(_largest_of_runs(np.ascontiguousarray(by_reference.T), counts))
-            at = end
-        if maxima:
-            best = _merge(best, _top_of_block(np.concatenate(maxima, axis=1), k, first))
+        for group, own in zip(groups, columns):
+            for start, scores in _clip_scores(own, counts[group], vectors, frames):
+                known = TopK(best.scores[group], best.rows[group])
+                best.scores[group], best.rows[group] = _merge(known, _top_of_block(scores, k, first + start))
         first += len(frames)
     return best
+
+
+def _clip_scores(
+    columns: np.ndarray, counts: np.ndarray, vectors: np.ndarray, frames: np.ndarray
+) -> Iterator[tuple[int, np.ndarray]]:
+    """Yield the clips of a block in runs: the number of the first, and their GSSCD with the queries, float32 [Q, n].
+
+    Args:
+        columns: descriptors of the queries, float32 [d, sum(counts)].
+    """
+    edges = np.r_[0, np.cumsum(frames)]
+    buffer = np.empty(min(len(vectors), frames.max(initial=CLIP_TILE)) * columns.shape[1], np.float32)
+    maxima = []
+    start = at = 0
+    while at < len(frames):
+        end = max(at + 1, int(np.searchsorted(edges, edges[at] + CLIP_TILE, side="right")) - 1)
+        tile = np.asarray(vectors[edges[at] : edges[end]], dtype=np.float32)
+        products = np.matmul(tile, columns, out=buffer[: len(tile) * columns.shape[1]].reshape(len(tile), -1))
+        by_reference = _largest_of_runs(products, frames[at:end])
+        maxima.append(_largest_of_runs(np.ascontiguousarray(by_reference.T), counts))
+        at = end
+        if at == len(frames) or (at - start) * len(counts) >= MAX_HELD_SCORES:
+            yield start, np.concatenate(maxima, axis=1)
+            maxima = []
+            start = at
 
 
 def _checked_counts(counts: np.ndarray) -> np.ndarray:

@@ -86,9 +86,13 @@ def list_made(name: str, model: dict) -> list[Made]:
     inputs = Inputs(model)
     rows = _folder_rows(name, model, inputs) if is_folder(model) else _list_rows(Path(model["path"]), model.get("exclude", ()))
     samples: dict[str, dict[int, str]] = {}
+    lowest_free: dict[str, int] = {}
 
     def make(listed: tuple[str, dict[str, str], Item]) -> Made:
-        return _made(name, *listed, samples.setdefault(_prompt_id(listed[1]), {}))
+        prompt_id = _prompt_id(listed[1])
+        known = samples.setdefault(prompt_id, {})
+        lowest_free[prompt_id] = next(number for number in count(lowest_free.get(prompt_id, 0)) if number not in known)
+        return _made(name, *listed, known, lowest_free[prompt_id])
 
     made = list(each_made(rows, make, model["path"]))
     unsplit = matcher(model.get("unsplit", ()))
@@ -172,9 +176,8 @@ def as_source(name: str, model: Mapping[str, Any]) -> dict[str, Any]:
     return {**model, "name": name, "kind": "folder", "split": "member", "repeats": False, "of_samples": True}
 
 
-def _made(name: str, where: str, row: Mapping[str, str], item: Item, known: dict[int, str]) -> Made:
+def _made(name: str, where: str, row: Mapping[str, str], item: Item, known: dict[int, str], free: int) -> Made:
     """Make the clip of a row. `known` says where each earlier sample of its prompt is listed; the new sample is added."""
-    free = next(number for number in range(len(known) + 1) if number not in known)
     faults = Faults()
     sample = faults.read(row, "sample", where, "a whole number", lambda text: not_negative(whole_number(text)), free)
     seed = faults.read(row, "seed", where, "a whole number", _seed, -1)
