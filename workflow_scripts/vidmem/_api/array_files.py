@@ -13,7 +13,6 @@ from numpy.lib import format as npy
 
 from .._base.machine.faults import DISK, raise_if_machine_fault
 from .._base.store import NO_ROOM
-from .._datasets.arrays.containers.stored import copied
 from .python_objects import pixels_in
 
 BLOCK_VALUES = 2**20
@@ -35,6 +34,8 @@ def save_array(value: Any, path: Path, shape: tuple[int, ...]) -> None:
 
     np.save would need a whole copy of a tensor, and its error does not say that the disk is full.
     """
+    from .._datasets.arrays.containers.stored import copied
+
     header = {"descr": npy.dtype_to_descr(dtype_of(value)), "fortran_order": False, "shape": tuple(map(int, shape))}
     with open(path, "wb") as file:
         npy.write_array_header_1_0(file, header)

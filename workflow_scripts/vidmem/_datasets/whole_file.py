@@ -12,7 +12,7 @@ import numpy as np
 from .._base.levels import checked_levels
 from .._video.decode import WORTH, is_picture
 from .._video.reels import open_footage
-from .._video.tiff.pages import is_stack
+from .._video.tiff_pages import is_stack
 from ..errors import ClipError, VidmemError
 from .folders.contents import content_at
 from .folders.tiff_pages import as_pages

@@ -20,8 +20,8 @@ from .._base.machine.system import stand_in
 from .files import File
 from .further_images import FURTHER_IMAGES, has_further_images
 from .size_limits import MAX_FRAME_PIXELS, MAX_IMAGE_PIXELS, MAX_PIXELS_OF_FORMAT, check_size, strips
-from .tiff.extraction import first_page, unusual_values
-from .tiff.pages import stack_of
+from .tiff_extraction import first_page, unusual_values
+from .tiff_pages import stack_of
 
 Image.init()
 register_heif_opener()

@@ -24,9 +24,9 @@ from vidmem._datasets.whole_file import file_items
 from vidmem._report.coverage import unread_rows
 from vidmem._video.decode import read_image
 from vidmem._video.images import scaled
-from vidmem._video.tiff.directories import Tiff
-from vidmem._video.tiff.extraction import page_file
-from vidmem._video.tiff.pages import stack_of
+from vidmem._video.tiff_directories import Tiff
+from vidmem._video.tiff_extraction import page_file
+from vidmem._video.tiff_pages import stack_of
 from vidmem.errors import ClipError
 
 COLOUR = np.stack([view(number, 40, 56) for number in range(6)])
@@ -97,7 +97,7 @@ def test_pages_of_several_sizes_are_what_pillow_reads(mode, compression, tmp_pat
 def test_the_predictor_of_floating_point_numbers(monkeypatch):
     file = encoded(GREY[0] / np.float32(7), "tiff", compression="tiff_lzw", tiffinfo={317: 3})
     by_pillow = read_image(file).frames
-    monkeypatch.setattr("vidmem._video.tiff.extraction._is_unusual", lambda planes: True)
+    monkeypatch.setattr("vidmem._video.tiff_extraction._is_unusual", lambda planes: True)
     np.testing.assert_array_equal(read_image(file).frames, by_pillow)
 
 

@@ -13,8 +13,8 @@ from ..._video.decode import Painter, is_picture, read_image
 from ..._video.files import LOADING, File, check_file, open_content, state_of
 from ..._video.images import USUAL, Look
 from ..._video.reels import Reel, digest_of, open_footage
-from ..._video.tiff.extraction import page_file
-from ..._video.tiff.pages import Page
+from ..._video.tiff_extraction import page_file
+from ..._video.tiff_pages import Page
 from ...errors import ClipError
 from ..formats.cells import cell_bytes
 from ..formats.event_files import image_bytes

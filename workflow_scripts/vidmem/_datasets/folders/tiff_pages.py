@@ -9,7 +9,7 @@ from functools import partial
 from pathlib import Path
 
 from ..._compat.part_ids import PartIds
-from ..._video.tiff.pages import TIFF_ENDINGS, Page, Stack, stack_of
+from ..._video.tiff_pages import TIFF_ENDINGS, Page, Stack, stack_of
 from ...errors import ClipError
 from ..items.guesses import Guesses
 from ..items.item import UNREAD, Item, Place, scene_of

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any
 from ..._base.folder_walk import ATTRIBUTES, Entry
 from ..._base.machine.faults import suppress_file_faults
 from ..._video.files import File, check_file, open_content
-from ..._video.tiff.pages import is_stack
+from ..._video.tiff_pages import is_stack
 from ...errors import ClipError, VidmemError
 from ..arrays.containers.signatures import START_BYTES, may_be_container
 from ..formats.cells import holds_media

@@ -15,8 +15,8 @@ from ..._video.files import File
 from ..._video.headers import is_animated
 from ..._video.images import open_picture
 from ..._video.reels import Reel
-from ..._video.tiff.extraction import unusual_values
-from ..._video.tiff.pages import stack_of
+from ..._video.tiff_extraction import unusual_values
+from ..._video.tiff_pages import stack_of
 
 SOUND = "sound"
 TRANSPARENCY = "transparency"

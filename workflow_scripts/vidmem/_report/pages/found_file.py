@@ -31,7 +31,7 @@ from ..._pipeline.verify import verify
 from ..._search.file_search import FileSearch, searched_set
 from ..._sources.table import versions_in
 from ..._verify.grades import TEMPLATE, template_words
-from ..._video.tiff.pages import is_stack
+from ..._video.tiff_pages import is_stack
 from ...errors import ClipError, VidmemError
 from ..exhibits.run import Run
 from .found_clips import found_rows, rows_to_show, searched_sets

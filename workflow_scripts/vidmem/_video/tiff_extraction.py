@@ -12,13 +12,13 @@ from functools import lru_cache
 import numpy as np
 from PIL import Image
 
-from ..._base.machine.faults import raise_if_machine_fault
-from ...errors import ClipError
-from ..files import LOADING, File, open_content, state_of
-from ..size_limits import MAX_IMAGE_PIXELS, check_size, too_large
-from .directories import Directory, Tag, Tiff, damaged, tiff_of
-from .pages import Page
-from .planes import BLACK_IS_ZERO, RGB, UNCOMPRESSED, Planes
+from .._base.machine.faults import raise_if_machine_fault
+from ..errors import ClipError
+from .files import LOADING, File, open_content, state_of
+from .size_limits import MAX_IMAGE_PIXELS, check_size, too_large
+from .tiff_directories import Directory, Tag, Tiff, damaged, tiff_of
+from .tiff_pages import Page
+from .tiff_planes import BLACK_IS_ZERO, RGB, UNCOMPRESSED, Planes
 
 OF_PIXELS = (Tag.WIDTH, Tag.HEIGHT, Tag.PHOTOMETRIC, Tag.ORIENTATION, 320)
 """Fields that say what decoded values show. The last one is the palette."""

@@ -1,4 +1,7 @@
-"""List the pages of a TIFF: all its images but thumbnails, pyramid levels and masks. Standard library only."""
+"""List the pages of a TIFF: all its images but thumbnails, pyramid levels and masks. Standard library only.
+
+Pillow walks all earlier pages to reach one, ends a damaged chain silently, and knows neither volumes nor ImageJ's large stacks.
+"""
 
 from __future__ import annotations
 
@@ -7,11 +10,11 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple
 
-from ..._base.machine.faults import suppress_file_faults
-from ...errors import ClipError
-from ..files import File, open_content
-from .directories import Directory, Tag, Tiff, damaged
-from .planes import Planes
+from .._base.machine.faults import suppress_file_faults
+from ..errors import ClipError
+from .files import File, open_content
+from .tiff_directories import Directory, Tag, Tiff, damaged
+from .tiff_planes import Planes
 
 TIFF_ENDINGS = (".tif", ".tiff")
 MAX_PAGES = 1_000_000

@@ -8,8 +8,8 @@ from __future__ import annotations
 import math
 import re
 
-from ..size_limits import too_large
-from .directories import Directory, Tag, damaged
+from .size_limits import too_large
+from .tiff_directories import Directory, Tag, damaged
 
 BLACK_IS_ZERO = 1
 RGB = 2

@@ -9,7 +9,7 @@ from enum import IntEnum
 from itertools import accumulate
 from typing import BinaryIO, NamedTuple
 
-from ...errors import ClipError
+from ..errors import ClipError
 
 SIGNATURES = (b"II*\0", b"MM\0*", b"II+\0", b"MM\0+")
 SHORT = 3
