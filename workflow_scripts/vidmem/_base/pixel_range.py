@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from typing import NamedTuple
 
 import numpy as np
@@ -99,9 +99,3 @@ def usual_range(extent: Extent) -> Span | None:
     is_bright = extent.high > DARKEST_BYTES and extent.low > -extent.high / 2
     has_bright_points = extent.least >= 0 and DARKEST_BYTES < extent.most <= 255
     return BYTES if (is_bright or has_bright_points) and fits(extent, BYTES, 2 * OVERSHOOT) else None
-
-
-def usual_range_of(images: Iterable[np.ndarray]) -> Span | None:
-    """The usual range of some images of any shape; None if they have another scale, or no finite value."""
-    extents = [*filter(None, map(extent_of_image, images))]
-    return usual_range(extent_of_set(extents)) if extents else None

@@ -6,7 +6,7 @@ import numpy as np
 import pandas as pd
 import pytest
 
-from array_files import idx_bytes, npy_bytes, npz_bytes, safetensors_bytes, torch_bytes, zip_bytes
+from array_files import Tensor, idx_bytes, npy_bytes, npz_bytes, safetensors_bytes, torch_bytes, zip_bytes
 from trainer_folders import fill, footage, grid, listed, view
 from vidmem._datasets.folders.folder import NO_FOOTAGE
 from vidmem._datasets.items.item import UNREAD
@@ -34,6 +34,12 @@ def healthy_files():
         "a_0256x0256_sd.npz": npz_bytes({"latents_32x32": latents(4), "alpha_mask": batch(1)[0, 0] / 2 + 0.5}),
         "a_te_outputs.npz": npz_bytes({"t5_out": noise(512, 1024), "txt_ids": np.zeros((512, 3)), "l_pooled": noise(768)}),
         "a_0256x0256_wan.safetensors": safetensors_bytes({"latents_1x32x32_bfloat16": latents(16, 1)}),
+        "a_0256x0256_i2v.safetensors": safetensors_bytes({"latents_image_1x32x32_bfloat16": latents(20, 1)}),
+        "lokr.safetensors": safetensors_bytes({"lora_unet_a.lokr_w1": noise(16, 16), "a.oft_blocks": noise(10, 32, 32)}),
+        "ema.pt": torch_bytes([noise(64, 64, 3, 3), noise(64, 64), noise(64, 3, 16, 16)]),
+        "null.pt": torch_bytes(np.zeros((1, 77, 768), np.float32)),
+        "00000/img-mean-std-00000000.npy": npy_bytes(latents(8)),
+        f"100/default/d/{'0f' * 16}": rng.bytes(9000),
         "a.pt": torch_bytes(latents(1, 4)),
         "a.npy": npy_bytes(view(0, 256, 256)),
         "_latent_cache/a_Ab9.safetensors": safetensors_bytes({"latent": latents(16, 3)}),
@@ -74,6 +80,27 @@ def test_images_are_read_under_any_name(tmp_path, name, channels):
     assert [len(footage(tmp_path / folder, of_samples=True)) for folder in ("one", "other")] == [16, 16]
 
 
+@pytest.mark.parametrize("of_samples", [False, True])
+@pytest.mark.parametrize(
+    "name",
+    "samples_with_labels samples_label_3 samples_depth12 label_3/x latent-diffusion/x unet_attn/x features/x a_all".split(),
+)
+def test_grey_images_are_read_under_the_name_of_a_method_or_a_setting(tmp_path, name, of_samples):
+    fill(tmp_path, {f"{name}.npy": npy_bytes(np.float32(batch()[:, 0] > 0)), "a.png": view(99, 256, 256)})
+    assert len(footage(tmp_path, of_samples=of_samples)) == 17
+
+
+def test_samples_are_no_weights(tmp_path):
+    fill(tmp_path, {"out.pt": torch_bytes({"samples_high_weight": batch(), "images": Tensor(-batch(), parameter=True)})})
+    assert len(footage(tmp_path)) == 32
+
+
+def test_masks_that_a_release_took_for_images_are_marked_for_the_gate(tmp_path):
+    found = listed(fill(tmp_path, healthy_files() | {"a.png": view(0, 256, 256)}))
+    assert "array_formats" in found["masks.npy"].read_as
+    assert not any(found[name].read_as for name in ("y.npz", "a_0256x0256_sd.npz", "cifar10-32x32.npz"))
+
+
 def test_an_array_beside_an_image_of_its_name_may_show_something_else(tmp_path):
     sheet = grid([view(number, 32, 32) for number in range(16)], 4)
     fill(tmp_path, {"a.png": view(0), "a.npy": npy_bytes(view(1)), "b.png": sheet, "b.npy": npy_bytes(latents(16))})
@@ -94,6 +121,11 @@ def flat_table():
 
 UNREAD_FILES = {
     "out.dat": (lambda: batch().tobytes(), "unknown format"),
+    "samples_with_labels.bin": (lambda: batch().tobytes(), "numpy.save"),
+    "samples.msgpack": (lambda: batch().tobytes(), "unknown format"),
+    "samples.txt": (lambda: flat_table().to_csv(sep=" "), "many numbers in each row"),
+    "flat.npy": (lambda: npy_bytes(batch(15).ravel()), "an array of shape"),
+    "latent-diffusion/out.npy": (lambda: npy_bytes(3 * batch()), "levels"),
     "out.zip": (lambda: zip_bytes({"x.bin": view(0).tobytes()}), "unknown format"),
     "out.pt": (lambda: torch_bytes(batch())[:-999], "damaged"),
     "out.safetensors": (lambda: safetensors_bytes({"x": batch()})[:-999], "damaged"),

@@ -10,6 +10,7 @@ import re
 
 PARAMETER = re.compile(
     r"(weight|bias|kernel|running_(mean|var))$|(^|/)(\w*state_dict|optimizer\w*|shadow_params|state/\d+)/|\.weight[./_]"
+    r"|^(lora_(unet|te\d?|transformer)|lycoris)_\w+\.|\.(lokr|hada|oft)_"
 )
 """Keys of a network's weights and of an optimizer's state."""
 LATENTS = frozenset("latent z moment posterior feature feat cache cached precomputed".split())
@@ -28,6 +29,17 @@ WEIGHT_ENDINGS = (".ckpt", ".safetensors", ".pth", ".pth.tar", ".pt.tar", ".kera
 IMAGES = frozenset("image img video frame sample pixel generated generation gen fake batch".split())
 CACHE_FOLDER = re.compile(r"(^|/)(([^/]*[-_])?(caches?|latents)|cache[-_][^/]*|latent)/", re.I)
 """Folders in which trainers keep what they have computed of the training data."""
+ORBAX_CHUNK = re.compile(r"/d/[0-9a-f]{32}$")
+"""Where Orbax keeps the weights of a JAX model."""
+SET_OF_IMAGES = re.compile(r"(samples|images|imgs|generated)[^./]*", re.I)
+"""A whole key, or a name without its ending, that no layer of a network and no annotation of one image has."""
+ASIDE = re.compile(
+    r"[-_ ](with|and|no|without)[-_ ].*|(?<=s)[-_]labels|(label|depth|attn|noise|sigma|eps|id|index|timestep)[-_=]?\d+", re.I
+)
+"""What the name of a file of images says of their company or their settings, as in samples_with_labels and samples_depth12."""
+CLASS_FOLDER = re.compile(r"label[-_=]?\d+", re.I)
+QUALIFIERS = frozenset("train val test gt map npy vae optical".split())
+"""Words that do not change what a folder is said to hold."""
 
 
 def words_of(name: str) -> set[str]:
@@ -39,9 +51,31 @@ def words_of(name: str) -> set[str]:
     return {word.lower().removesuffix("s") for word in re.findall(r"[A-Z]?[a-z]+|[A-Z]+", name)}
 
 
+def file_words(path: str) -> set[str]:
+    """The words of a file's name, without its folders, that say what it holds."""
+    name = posixpath.basename(path)
+    aside = ASIDE.search(name)
+    is_of_images = aside and words_of(name[: aside.start()]) & IMAGES
+    return words_of(ASIDE.sub("_", name) if is_of_images else name)
+
+
+def folder_words(path: str) -> set[str]:
+    """The words of a file's folders that name other data. Beside other words, a singular names a method or a run.
+
+    >>> sorted(folder_words("latent-diffusion/label_3/imagenet_features/depth/0.npy"))
+    ['depth', 'feature']
+    """
+    found = set()
+    for folder in path.split("/")[:-1]:
+        words = set() if CLASS_FOLDER.fullmatch(folder) else words_of(folder) - QUALIFIERS
+        is_plain = words <= OTHER_DATA or words & {"cache", "cached", "precomputed"}
+        found |= {word for word in words & OTHER_DATA if is_plain or f"{word}s" in folder.lower()}
+    return found
+
+
 def suggests_images(name: str) -> bool:
     """Whether the name of a file, without its folders, speaks of images and of no other data."""
-    words = words_of(posixpath.basename(name))
+    words = file_words(name)
     return bool(words & IMAGES) and not words & OTHER_DATA
 
 
@@ -51,9 +85,9 @@ def suggests_other_data(name: str) -> bool:
     >>> [suggests_other_data(name) for name in ("optimizer.bin", "cat.safetensors", "samples_ema.pth", "out.pt")]
     [True, True, False, False]
     """
-    if CACHE_FOLDER.search(name):
+    if CACHE_FOLDER.search(name) or ORBAX_CHUNK.search(name):
         return True
-    words = words_of(posixpath.basename(name))
+    words = file_words(name)
     if name.lower().endswith((".npy", ".npz")):  # hardly anybody saves weights so, and samples are named after their model
         return not words & IMAGES and bool(words & OTHER_DATA)
     return not suggests_images(name) and (name.lower().endswith(WEIGHT_ENDINGS) or bool(words & (WEIGHTS | OTHER_DATA)))

@@ -11,7 +11,18 @@ import numpy as np
 
 from ..formats.embedded import shows_images
 from .containers.stored import StoredArray, copied
-from .hints import CACHE_FOLDER, LATENTS, MASKS, OTHER_DATA, PARAMETER, suggests_images, words_of
+from .hints import (
+    CACHE_FOLDER,
+    LATENTS,
+    MASKS,
+    OTHER_DATA,
+    PARAMETER,
+    SET_OF_IMAGES,
+    file_words,
+    folder_words,
+    suggests_images,
+    words_of,
+)
 from .layout import SIDE, USUAL_ROWS, Layout, shows_pictures
 from .neighbours import correlation, is_smooth, lines_along, numbers
 
@@ -43,7 +54,8 @@ class Setting(NamedTuple):
 
 def is_weight(key: str, stored: StoredArray) -> bool:
     """Whether an array belongs to a network or an optimizer. The filters of a patch embedding would pass for images."""
-    return stored.is_parameter or bool(PARAMETER.search(key))
+    is_kernel = len(stored.shape) == 4 and stored.shape[2:] == (3, 3)  # the only sign in a bare list of weights
+    return not SET_OF_IMAGES.fullmatch(key) and (stored.is_parameter or is_kernel or bool(PARAMETER.search(key)))
 
 
 def has_plausible_size(stored: StoredArray) -> bool:
@@ -53,7 +65,8 @@ def has_plausible_size(stored: StoredArray) -> bool:
         return False
     if len(shape) == 1:
         is_row = stored.shape == (1, math.isqrt(shape[0]) ** 2)
-        return stored.dtype == np.uint8 or shape[0] in USUAL_ROWS or is_row
+        has_rows = stored.dtype.kind == "f" and any(shape[0] % length == 0 for length in USUAL_ROWS)
+        return stored.dtype == np.uint8 or shape[0] in USUAL_ROWS or is_row or has_rows
     side = SIDE if len(shape) == 2 else SMALLEST_SIDE
     has_flat_rows = shape[-1] >= SIDE**2 or (len(shape) == 3 and shape[1] >= SIDE**2 and shape[2] == 3)
     return has_flat_rows or any(min(pair) >= side for pair in pairwise(shape))
@@ -64,14 +77,16 @@ def is_other_data(key: str, stored: StoredArray, layout: Layout | None, setting:
 
     A name or a place that suggests so counts only if the values do not show images.
     """
-    words = words_of(key)
+    words = file_words(key) | words_of(key.rpartition("/")[0])
     if CACHE_FOLDER.search(setting.file) or not (suggests_images(key) or suggests_images(setting.file)):
-        words |= words_of(setting.file)
+        words |= file_words(setting.file) | folder_words(setting.file)
     is_sidecar = setting.namesake is not None and not setting.of_samples
     is_suggested = bool(words & OTHER_DATA) or (setting.has_weights and not suggests_images(key))
     if stored.dtype.kind not in "buif":
         return is_suggested
-    if _is_latent(stored, layout, bool(words & LATENTS) or is_sidecar, setting):
+    if is_suggested and setting.namesake and key.startswith("latents_"):  # musubi-tuner adds channels for masks
+        return True
+    if _is_latent(stored, layout, words, setting):
         return True
     if layout is None or layout.axes == "HW":
         return is_suggested or is_sidecar or _is_noise(stored, layout) or _repeats_namesake(stored, layout, setting)
@@ -98,16 +113,20 @@ def _has_latent_channels(stored: StoredArray) -> bool:
     return stored.dtype.kind == "f" and not LATENT_CHANNELS.isdisjoint(stored.shape[-4:-2])
 
 
-def _is_latent(stored: StoredArray, layout: Layout | None, is_suggested: bool, setting: Setting) -> bool:
+def _is_latent(stored: StoredArray, layout: Layout | None, words: set[str], setting: Setting) -> bool:
     """Latents are smooth, too, so a name or a much larger image must speak for them."""
     if not _has_latent_channels(stored):
         return False
+    is_sidecar = setting.namesake is not None and not setting.of_samples
+    is_suggested = bool(words & LATENTS) or {"mean", "std"} <= words or is_sidecar
     may_fill_sheet = math.prod(stored.shape[:-2]) >= LATENT_SCALE**2
     if not is_suggested and not may_fill_sheet and setting.namesake and (image := setting.namesake()) is not None:
         is_suggested = min(image.shape[:2]) > LATENT_SCALE * min(stored.shape[-2:])
-    if not is_suggested or layout is None or "C" not in layout.axes:
+    if not is_suggested or layout is None:
         return is_suggested
-    # The latents of a video with one or three frames have the shape of a batch of images, but not its values.
+    if "C" not in layout.axes and (words & {"latent", "cache"} or not shows_pictures(stored.read(), layout)):
+        return True
+    # Latents may have the shape of a batch of images, but not its values.
     return bool(np.quantile(lines_along(stored.read(), -1), 0.01) < -1.25)
 
 
@@ -131,7 +150,8 @@ def _is_noise(stored: StoredArray, layout: Layout | None) -> bool:
         return stored.dtype != np.uint8 or (layout is None and _has_classes(stored))
     is_tokens = len(shape) == 3 and shape[1] != shape[2]
     is_signed = stored.dtype.kind == "f" and lines_along(array, -1).min() < 0
-    return bool(is_tokens and is_signed) or _has_latent_channels(stored)
+    is_empty_prompt = is_tokens and stored.dtype.kind == "f" and shape[0] == 1 and not lines_along(array, -1).any()
+    return bool(is_tokens and is_signed) or is_empty_prompt or _has_latent_channels(stored)
 
 
 def _possible_rows(shape: tuple[int, ...]) -> list[int]:

@@ -7,7 +7,8 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from functools import partial
+from contextlib import suppress
+from functools import cached_property, partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -98,6 +99,23 @@ class ArrayFiles:
         """The batches whose items are read, each with its file."""
         batches = ((path, one) for path, own in self.listed.items() for one in own)
         return [(path, one) for path, one in batches if not one.side.problem and not self._why_unread(one)]
+
+    @cached_property
+    def formerly_read(self) -> set[Path]:
+        """Some side files, such as masks.npy, that 0.5.0 took for images. One tells the gate why the sets differ."""
+        arrays = (path for path in self.side_files if path.suffix.lower() in ARRAYS and not self._tree.is_member(path))
+        named = sorted(path for path in arrays if not words_of(self._tree.name(path)) & LATENTS and not self._namesake(path))
+        return set(filter(self._has_unnamed_batch, spread(named, PROBED))) if named else set()
+
+    def _has_unnamed_batch(self, path: Path) -> bool:
+        from ..arrays.containers.opening import open_container
+        from ..arrays.layout import axes_of
+
+        with suppress(ClipError):
+            if container := open_container(self._tree.place(path), self._tree.most_gb):
+                unnamed = (one for key, one in container.arrays.items() if not words_of(key) & {*LATENTS, "embed", "hidden"})
+                return any(axes_of(one.shape, one.dtype) for one in unnamed)
+        return False
 
     def _namesake(self, path: Path) -> Path | None:
         stem = None if self._tree.included(self._tree.name(path)) else namesake_of(path, self._footage)

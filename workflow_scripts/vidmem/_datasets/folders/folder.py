@@ -38,7 +38,7 @@ from ..items.places import FRAMES, numbered, parse_part, part_text
 from ..trainers.other_trainers import OTHER_TRAINER
 from ..trainers.sample_names import read_paths
 from ..trainers.saved_inputs import saved_inputs
-from .array_files import ArrayFiles
+from .array_files import ARRAY_FORMATS, ArrayFiles
 from .array_sides import OTHER_SIDE
 from .captions import Caption, FolderCaptions
 from .embedding_files import EMBEDDED_IMAGES, embedding_files, why_member_embeds
@@ -247,6 +247,8 @@ class Folder:
         content = EMBEDDED_IMAGES * (problem.startswith(UNREAD) and path in self._embedding)
         if path in self._unknown:
             content = UNREAD_ARRAYS
+        if path in self._arrays.formerly_read:
+            mark = mark or ARRAY_FORMATS
         if not problem and self._has_named_inputs:
             mark = "named_inputs"
         about = {"problem": problem, "status": entry.status or "skipped"}

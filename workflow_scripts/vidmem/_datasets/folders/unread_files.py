@@ -16,7 +16,7 @@ from ..._base.machine.faults import suppress_file_faults
 from ..._video.files import POINTER, POINTER_START, open_content
 from ...errors import ClipError
 from ..arrays.containers.signatures import START_BYTES, may_be_container
-from ..arrays.hints import CACHE_FOLDER, OTHER_DATA, suggests_images, suggests_other_data, words_of
+from ..arrays.hints import CACHE_FOLDER, OTHER_DATA, SET_OF_IMAGES, suggests_images, suggests_other_data, words_of
 from ..items.item import is_event_file
 from .endings import KNOWN, TENSORS, inner_ending, rules_out_arrays
 from .tree import ARRAYS, CHECKPOINTS, Tree, is_archive
@@ -138,13 +138,14 @@ def why_unknown(tree: Tree, path: Path, stems: Container[Path]) -> str:
         stems: as for why_unread. A file with the name of one of them is its annotation.
     """
     name, ending = tree.name(path), inner_ending(path.name)
-    if rules_out_arrays(name) and ending not in TEXT_TABLES:
+    is_table = ending in TEXT_TABLES or (ending == ".txt" and SET_OF_IMAGES.fullmatch(path.stem))
+    if rules_out_arrays(name) and not is_table:
         return ""
     if is_archive(name) or suggests_other_data(name) or namesake_of(path, stems):
         return ""
     if ending == ".parquet":
         return FLAT_TABLE if _has_pixel_columns(_column_types(tree, path)) else ""
-    if ending in TEXT_TABLES:
+    if is_table:
         return FLAT_TABLE if _has_rows_of_numbers(tree, path) else ""
     return _why_binary(name, tree.start(path), tree.size(path))
 
@@ -155,7 +156,8 @@ def _why_by_signature(start: bytes) -> str:
 
 
 def _why_binary(name: str, start: bytes, size: int) -> str:
-    if name.lower().endswith(BOOKKEEPING) or suggests_other_data(name):
+    is_dump = name.endswith(".msgpack") and suggests_images(name)
+    if (name.lower().endswith(BOOKKEEPING) and not is_dump) or suggests_other_data(name):
         return ""
     if start.startswith(POINTER_START):
         return POINTER
