@@ -119,6 +119,11 @@ def test_a_sheet_that_nothing_confirms_is_named(tmp_path, kind):
     assert item.read_as == ("unsplit_sheets", "batch_sheets")
 
 
+def test_a_weak_sign_in_one_of_many_samples_is_chance(tmp_path):
+    files = {f"samples/{name}.png": view(number, 96, 144) for number, name in enumerate("bcdefghi")}
+    assert {item.read_as for item in listed(tmp_path, files | {"samples/a.png": UNCONFIRMED["another size"]()})} == {()}
+
+
 def test_a_sheet_that_its_seams_part_gets_no_new_mark_or_key(tmp_path):
     image, _ = make_grid([*map(view, range(6))], 3)
     assert [item.read_as for item in listed(tmp_path, {"samples/a.png": image}, view(0))] == [("grids",)] * 6

@@ -25,6 +25,8 @@ PROBED = 200
 """If so many of the files of a folder are no grids, the others are not opened."""
 RARE = 0.7
 """Strength that up to four tiles need where less than a third of the files of a size clearly have their layout."""
+MIN_SUSPECTS = 0.2
+"""Least part of the files of a size that seem to be sheets, for a weak sign to count. Fewer have it by chance."""
 TIMES = (0.0, 0.5, 1.5, 3.5, 7.5)
 """Seconds of the frames of a video that are looked at. The later ones count if the first has seams, or is black in part."""
 SHEETS = "sheets"
@@ -147,6 +149,7 @@ def _chosen(looks: Mapping[Place, _Look], names: Mapping[Place, str], sizes: Seq
         origins[_origin(names[place], place, look)].append(place)
     for origin, places in origins.items():
         batches = Batches(origin, [looks[place]["lattices"] for place in places], sizes)
+        suspects = []
         for place in places:
             look = looks[place]
             if layout := batches.layout_of(look["lattices"]):
@@ -159,7 +162,9 @@ def _chosen(looks: Mapping[Place, _Look], names: Mapping[Place, str], sizes: Seq
                 if batches.suspected_tiles(look["lattices"]) > len(seamed[place]["shown"]) or _is_framed(seamed[place]):
                     found[place] = [tile._replace(marks=(UNSPLIT_SHEETS, BATCH_SHEETS)) for tile in found[place]]
             elif batches.suspected_tiles(look["lattices"]) or (look["has_rows"] and look["size"] not in sizes):
-                found.setdefault(place, _unsplit(BATCH_SHEETS))
+                suspects.append(place)
+        if len(found.keys() & places | {*suspects}) >= MIN_SUSPECTS * len(places):
+            found = dict.fromkeys(suspects, _unsplit(BATCH_SHEETS)) | found
     return dict.fromkeys(_sized_as_sheets(looks, found), _unsplit(BATCH_SHEETS)) | found
 
 
