@@ -40,7 +40,7 @@ def thumbnails(images: np.ndarray) -> np.ndarray:
 def measure(paths: dict[str, Path], with_sscd: bool) -> tuple[int, float, int]:
     """Peak resident bytes, CPU seconds and copies of a scan."""
     if not with_sscd:
-        descriptors._load_onnx = lambda *_: thumbnails
+        descriptors.load_onnx = lambda *_: thumbnails
     result = vidmem.scan(paths["training"], paths["generated"], cache=False, progress=False, device="cpu")
     # getrusage would include the peak of the parent.
     (peak_kb,) = re.findall(r"VmHWM:\s*(\d+)", Path("/proc/self/status").read_text())

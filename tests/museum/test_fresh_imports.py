@@ -63,7 +63,7 @@ def test_what_lists_and_judges_a_folder_loads_no_model_and_no_other_format():
         "from vidmem._workflow.setup import inventory, sides, folder_audit\n"
         "own = {part for name in sys.modules if name.startswith('vidmem.') for part in name.split('.')}\n"
         "assert not {'_models', '_detection', 'exhibits', 'pages'} & own, own\n"
-        "assert not {'archives', 'arrays', 'published_layouts', 'list_files', 'gate', 'old_calls', 'parts'} & own, own\n"
+        "assert not {'archives', 'opening', 'published_layouts', 'list_files', 'gate', 'old_calls', 'parts'} & own, own\n"
     )
 
 

@@ -38,7 +38,7 @@ def test_environments_repeat_the_lock(root, name):
 def test_no_pickle_is_loaded(root):
     for path in (root / "workflow_scripts").rglob("*.py"):
         text = path.read_text()
-        assert "import pickle" not in text, path
+        assert not re.search(r"import pickle\b", text), path  # pickletools only describes the format
         for call in re.findall(r"torch\.load\([^\n]*", text):
             assert "weights_only=True" in call, (path, call)
 

@@ -104,7 +104,7 @@ def test_the_gate_compares_with_a_verdict_that_read_the_folders_otherwise(audite
     now, old = (json.loads(json.dumps(audited[2])) for _ in range(2))
     model = old["models"]["sample"]
     assert model.pop("read_as") == {
-        "training": ["archives", "exclude", "frames", "unread_files"],
+        "training": ["archives", "every_frame", "exclude", "frames", "unread_files"],
         "generated": ["animations", "grids"],
     }
     del model["coverage"]

@@ -155,7 +155,8 @@ def test_photographs_of_one_sitting_stay_photographs(tmp_path, name, seed):
 
 def test_photographs_that_resemble_frames_are_marked_also_in_an_array(tmp_path):
     np.save(tmp_path / "all.npy", images := sitting(np.random.default_rng(0), 2))
-    assert ["photographs" in item.read_as for item in footage(fill(tmp_path, numbered(images))).values()] == [True] * 16
+    items = [*footage(tmp_path / "all.npy").values(), *footage(fill(tmp_path / "files", numbered(images))).values()]
+    assert ["photographs" in item.read_as for item in items] == [True] * 16
 
 
 @pytest.mark.parametrize(("seconds", "items"), [(1, 8), (0, 1)])

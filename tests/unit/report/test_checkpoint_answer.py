@@ -116,7 +116,7 @@ def test_the_command_audits_more_samples_of_the_checkpoint_before_the_copies():
     answer = answer_on({1: "...", 2: "...", 3: "+++", 4: "+++", 5: "A++"})
     given = parse(shlex.split(answer.command())[1:])
     assert str(given.training) == "my clips"
-    assert [folder.name for folder in given.generated] == ["step-4"]
+    assert [folder.path.name for folder in given.generated] == ["step-4"]
 
 
 def test_a_verdict_without_steps_gives_an_empty_table_with_its_columns():

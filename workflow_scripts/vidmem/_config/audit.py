@@ -456,7 +456,8 @@ def is_prompted(model: Config) -> bool:
 
 def _has_no_list(model: Config) -> bool:
     """Whether samples lie in a folder, an archive or an array."""
-    return Path(model["path"]).is_dir() or Path(model["path"]).suffix.lower() in (*_PACKED, *_TENSORS)
+    path = Path(model["path"])
+    return path.is_dir() or path.suffix.lower() in _PACKED or (path.is_file() and path.suffix.lower() in _TENSORS)
 
 
 def generation_keys(model: Config) -> Config:

@@ -65,7 +65,7 @@ def save_kept_files(
 
 
 def _save_rows(path: Path, items: Iterable[Item], dropped: Mapping[str, str]) -> dict[str, int]:
-    """Save the numbers of the kept rows of each array or TIFF stack, and count the dropped ones; {} without such a file."""
+    """Save the numbers of the kept rows of each array or TIFF stack, and count the dropped ones."""
     rows: dict[str, list[int]] = {}
     n_dropped = 0
     for item in items:
@@ -76,10 +76,10 @@ def _save_rows(path: Path, items: Iterable[Item], dropped: Mapping[str, str]) ->
                 n_dropped += 1
             else:
                 kept.append(int(item.name.rpartition("#")[2]))
-    if not rows:
+    if rows:
+        _save_bytes(path, json.dumps({name: sorted(kept) for name, kept in rows.items()}).encode())
+    else:
         path.unlink(missing_ok=True)
-        return {}
-    _save_bytes(path, json.dumps({name: sorted(kept) for name, kept in rows.items()}).encode())
     return {"n_rows_to_drop": n_dropped}
 
 

@@ -102,13 +102,13 @@ def load_encoder(preset: Preset, weights: Path | str, threads: int = 1, device: 
         device: 'cpu' or 'cuda'; the ONNX backend runs on the CPU only.
     """
     if preset.backend == "onnx":
-        return halving(_load_onnx(weights, threads, SMALL_IMAGES_PER_CALL if preset.resize <= MAX_SMALL_SIDE else 1))
+        return halving(load_onnx(weights, threads, SMALL_IMAGES_PER_CALL if preset.resize <= MAX_SMALL_SIDE else 1))
     if preset.backend == "integers":
         return in_turns(_load_integers(weights, device), preset.crop)
     return in_turns(_load_torchscript(weights, preset.normalisation, device), preset.crop)
 
 
-def _load_onnx(weights: Path | str, threads: int, per_call: int = 1) -> Encoder:
+def load_onnx(weights: Path | str, threads: int, per_call: int = 1) -> Encoder:
     onnxruntime = import_onnxruntime()
 
     @cache

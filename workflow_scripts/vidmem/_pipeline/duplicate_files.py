@@ -63,7 +63,8 @@ def whole_summary(answer: Mapping[str, Any], items: pd.DataFrame) -> list[str]:
     """The summary of answer_of, with the lines for the keys that save_duplicates adds."""
     notes = [SMALL_SCAN_NOTE] if "first_pass" in answer else []
     if count := answer.get("n_rows_to_drop"):
-        notes.append(f"Inside arrays or TIFF stacks: {some(count, 'item')} to drop. {KEPT_ROWS} has the indices to keep.")
+        where = f"The indices to keep are in {KEPT_ROWS}, beside keep.txt."
+        notes.append(f"Inside arrays or TIFF stacks: {some(count, 'item')} to drop. {where}")
     return [*answer["summary"], *example_lines(answer["examples"]), *possible_pairs(items), *notes]
 
 

@@ -13,8 +13,9 @@ import pandas as pd
 
 from .._base.clip_table import usable
 from .._base.identity import video_of
-from .._datasets.folders.set_files import SetFiles, has_own_files
+from .._datasets.folders.set_files import SetFiles
 from .._datasets.folders.trainer_folders import REGULARIZATION, TrainerFolders
+from .._datasets.items.item import has_own_files
 from .._datasets.listing import list_source
 from .._datasets.source_names import SCENES, WHERE, File, Source, each_source
 from .._search.references import OpenReferences, ReferenceShards

@@ -21,9 +21,8 @@ from .._config.first_pass import has_first_pass, stored_estimator, stored_preset
 from .._datasets.folders.embedding_files import EMBEDDED_IMAGES
 from .._datasets.folders.logged_samples import EVENT_FILES
 from .._datasets.folders.sequences import EVERY_FRAME
-from .._datasets.folders.set_files import has_own_files
 from .._datasets.folders.tiff_pages import TIFF_PAGES
-from .._datasets.items.item import UNREAD, UNREAD_ARRAYS, Item
+from .._datasets.items.item import UNREAD, UNREAD_ARRAYS, Item, has_own_files
 from .._datasets.listing import find_items
 from .._datasets.reading import Wanted
 from .._datasets.recording import SLACK_S, Recording

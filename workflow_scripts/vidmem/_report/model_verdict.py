@@ -27,7 +27,7 @@ from .clip_counts import count_unusable
 from .corpus_counts import CorpusCounts
 from .digests import digest_of_clips, samples_identity
 from .first_frame_matches import first_frame_key
-from .phrases import lost_seconds, searched_share, unread, unsplit_files
+from .phrases import lost_seconds, searched_share, unread, unread_files, unsplit_files
 from .rate_tables import HELD_OUT
 
 NO_REGIONS = "the model is conditioned on frames, whose regions always match"
@@ -169,6 +169,13 @@ def _circumstances(evidence: Evidence, results: ModelResults) -> Circumstances:
     if not row["n_ok"] and len(results.clips):
         why_undefined = f"none of its samples can be compared: {results.clips['reason'].mode().iloc[0]}"
     missing = lacking_parts(results.counts.training, int(row["n_failed"]), int(row["n_prompts"]), rule, results.unusable)
+    sides = {side: own for side in ("training", "generated") if "unread" in (own := results.coverage.get(side) or {})}
+    n_compared = results.counts.training.get("ok", 0)
+    if not n_compared and "training" in sides:
+        why_undefined = f"no training item can be compared: {unread_files(sides['training'], 'training')}"
+    n_absent = sum(results.counts.training.values()) - n_compared + int(row["n_failed"])
+    if missing and sides and n_absent == sum(own["n_unread"] for own in sides.values()):
+        missing = [unread_files(own, side) for side, own in sides.items()]  # a count of items would take each file for one
     return Circumstances(
         why_undefined=why_undefined,
         missing="; ".join(missing),

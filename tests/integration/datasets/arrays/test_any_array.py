@@ -1,11 +1,13 @@
 """One small set in every container, layout, type and range gives the pixels of its PNG files, or is named as not read."""
 
 import gzip
+import shutil
 import zlib
 
 import numpy as np
 import pytest
 
+import vidmem
 from array_files import WRITERS, cifar_binary_bytes, cifar_python_bytes, idx_bytes, npy_bytes, tar_bytes, torch_bytes, zip_bytes
 from trainer_folders import fill, listed, pan, read_all, view
 from vidmem._datasets.items.item import UNREAD
@@ -112,3 +114,30 @@ def test_any_other_layout_is_named_also_beside_an_array_that_is_read(tmp_path, n
     np.savez(tmp_path / "out.npz", first=small_set(), second=UNSUPPORTED[name]())
     assert [item.name for item in listed(tmp_path).values() if item.problem.startswith(UNREAD)] == ["out.npz/second"]
     assert [item.problem for item in listed(tmp_path, exclude=["out.npz/second"]).values()] == [""] * 8
+
+
+@pytest.mark.parametrize("seed", range(3))
+def test_a_scan_gives_the_findings_of_the_png_files_or_names_the_cause(tmp_path, weights, user_cache, seed):
+    shutil.copytree(weights, user_cache)
+    rng = np.random.default_rng(seed)
+    sets = {"training": small_set(count=6), "generated": small_set(3, count=6)}
+
+    def scan(folder):
+        return vidmem.scan(folder / "training", folder / "generated", descriptors="sscd-distilled-160", progress=False)
+
+    for side, images in sets.items():
+        fill(tmp_path / "png" / side, {f"{number}.png": image for number, image in enumerate(images)})
+        name, layout, values = (rng.choice([*choices]) for choices in (CONTAINERS, LAYOUTS, RANGES))
+        fill(tmp_path / "arrays" / side, {name: CONTAINERS[name](LAYOUTS[layout](RANGES[values](images)))})
+    for folder in ("png", "arrays"):
+        copies = scan(tmp_path / folder).copies
+        numbers = (copies[f"{side}_file"].str.extract(r"(\d)(?:\.png)?$")[0] for side in sets)
+        assert sorted(zip(*numbers)) == [("3", "0"), ("4", "1"), ("5", "2")]
+
+    for number in range(3):
+        (tmp_path / f"png/generated/{number}.png").unlink()
+    fill(tmp_path / "png/generated", {name: CONTAINERS[name](LAYOUTS[layout](standardized(sets["training"])))})
+    content = scan(tmp_path / "png").verdict["models"]["generated"]["content"]
+    assert content["answer"] == "inconclusive"
+    assert content["reason"].startswith(name)
+    assert "range is unknown" in content["reason"]

@@ -104,7 +104,7 @@ def test_a_guessed_contrast_is_marked_until_the_levels_are_stated():
 def test_an_unknown_scale_names_its_values_and_the_option(array):
     (found,) = decide(array)
     assert "an array of values" in found.problem
-    assert "--levels" in found.problem
+    assert "--training-levels" in found.problem
 
 
 def test_a_mean_and_a_deviation_undo_the_standardization():

@@ -43,11 +43,6 @@ def loose_files(item: Item) -> list[Path]:
     return []
 
 
-def has_own_files(source: Mapping[str, Any]) -> bool:
-    """Whether a user has arranged the files of a source, and no publisher."""
-    return source["kind"] in ("folder", "images", "list") and not source.get("repository")
-
-
 def is_footage(name: str) -> bool:
     """Whether a file is an image or a video by its ending."""
     return ending_of(name) in FOOTAGE_ENDINGS

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import os
 import unicodedata
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 from typing import Any, NamedTuple
@@ -230,6 +230,11 @@ def make_item(
     fields.setdefault("recover", source.get("recover") or "")
     return Item(f"{source['name']}-{identity}", source["name"], source["kind"], place, split=split, start_s=start, crop=crop,
                 name=readable(name), **fields)  # fmt: skip
+
+
+def has_own_files(source: Mapping[str, Any]) -> bool:
+    """Whether a user has arranged the files of a source, and no publisher."""
+    return source["kind"] in ("folder", "images", "list") and not source.get("repository")
 
 
 def scene_of(source: dict, example: str) -> str:

@@ -30,9 +30,9 @@ from ..._datasets.folders.roles import (
     of_stem,
     role_words,
 )
-from ..._datasets.folders.set_files import SetFiles, has_own_files, is_footage
+from ..._datasets.folders.set_files import SetFiles, is_footage
 from ..._datasets.folders.trainer_folders import TrainerFolders
-from ..._datasets.items.item import Item, Place, readable
+from ..._datasets.items.item import Item, Place, has_own_files, readable
 from ..._datasets.items.segments import WRONG_TIMES
 from .annotations import DIGEST, table_annotations
 from .file_lists import FileList, ListReader, Mention
