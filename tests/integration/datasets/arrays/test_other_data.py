@@ -62,6 +62,12 @@ def healthy_files():
         "history.pkl": pickle.dumps({"loss": np.linspace(1, 0, 4096)}),
         "tokenizer/spiece.model": rng.bytes(9000),
         "checkpoint-500/__0_0.distcp": rng.bytes(9000),
+        "checkpoints/0050000.pt": rng.bytes(9000),
+        "zero/proj.weight/exp_avg.pt": torch_bytes({"param": noise(64, 64)}),
+        "qwen_image_lora.safetensors": safetensors_bytes(weights),
+        "betas.npy": npy_bytes(np.linspace(1e-4, 0.02, 1024)[None]),
+        "vae/0.pt": torch_bytes(latents(1) * np.float32([1, -1, 2, -2])[:, None, None]),
+        "vae/1.pt": torch_bytes(latents(1, 16, 5)),
         "Makefile": "all:\n\ttrain\n" * 200,
     }
 
@@ -109,6 +115,18 @@ def test_an_array_beside_an_image_of_its_name_may_show_something_else(tmp_path):
     assert found["b.npy"].problem.startswith(UNREAD)
 
 
+@pytest.mark.parametrize("of_samples", [False, True])
+@pytest.mark.parametrize("axis", [1, 3])
+@pytest.mark.parametrize("channels", [[0, 1], [0, 1, 2, 0]])
+@pytest.mark.parametrize("count", [2, 3, 4, 16])
+def test_a_batch_of_two_or_four_channels_is_not_ignored_beside_its_preview(tmp_path, count, channels, axis, of_samples):
+    images = np.moveaxis(batch(count)[:, channels], 1, axis)
+    found = listed(fill(tmp_path, {"out.npy": npy_bytes(images), "out.png": view(0, 256, 256)}), of_samples=of_samples)
+    problems = [item.problem for name, item in found.items() if name.startswith("out.npy")]
+    assert problems
+    assert all(problem.startswith(UNREAD) or not problem for problem in problems)
+
+
 def test_one_batch_is_found_in_a_large_cache(tmp_path):
     fill(tmp_path, dict.fromkeys((f"latents/{number:03}.npy" for number in range(300)), npy_bytes(latents(4))))
     assert not footage(tmp_path)
@@ -126,6 +144,10 @@ UNREAD_FILES = {
     "samples.txt": (lambda: flat_table().to_csv(sep=" "), "many numbers in each row"),
     "flat.npy": (lambda: npy_bytes(batch(15).ravel()), "an array of shape"),
     "latent-diffusion/out.npy": (lambda: npy_bytes(3 * batch()), "levels"),
+    "vae/grey.npy": (lambda: npy_bytes(3 * batch()[:, 0]), "levels"),
+    "vae/colour.npy": (lambda: npy_bytes(3 * batch()), "levels"),
+    "vae/alpha.npy": (lambda: npy_bytes(batch()[:, [0, 1, 2, 0]]), "an array of shape"),
+    "as-long-as-a-random-state.npy": (lambda: npy_bytes(view(0, 64, 79)[..., 0].ravel()), "an array of shape"),
     "out.zip": (lambda: zip_bytes({"x.bin": view(0).tobytes()}), "unknown format"),
     "out.pt": (lambda: torch_bytes(batch())[:-999], "damaged"),
     "out.safetensors": (lambda: safetensors_bytes({"x": batch()})[:-999], "damaged"),

@@ -18,7 +18,7 @@ from .containers.stored import Container, StoredArray
 from .hints import CACHE_FOLDER, OTHER_DATA, words_of
 from .layout import SIDE, Layout, axes_of, find_layout, layout_of, shows_pictures
 from .neighbours import share_edges
-from .other_data import Setting, has_plausible_size, is_other_data, is_weight
+from .other_data import Setting, has_layers, has_plausible_size, is_other_data, is_weight
 from .value_range import summarize
 
 SUMMARIZED_FRAMES = 64
@@ -54,7 +54,7 @@ def batches_in(container: Container, setting: Setting, sequences: str) -> tuple[
         ClipError: an array is damaged, or its frames exceed a limit.
     """
     arrays = {key: stored for key, stored in container.arrays.items() if not is_weight(key, stored)}
-    setting = setting._replace(has_weights=len(arrays) < len(container.arrays))
+    setting = setting._replace(has_weights=len(arrays) < len(container.arrays) or has_layers(arrays.values()))
     batches = []
     unread = {} if CACHE_FOLDER.search(setting.file) else dict(container.opaque)
     for key, stored in arrays.items():

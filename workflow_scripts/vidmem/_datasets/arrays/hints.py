@@ -25,12 +25,14 @@ WEIGHTS = frozenset(
     "model weight checkpoint ckpt snapshot network net unet vae transformer encoder lora adapter ema best last latest final "
     "optimizer optim opt scheduler scaler sampler state rng arg tokenizer param variable step epoch".split()
 )
-WEIGHT_ENDINGS = (".ckpt", ".safetensors", ".pth", ".pth.tar", ".pt.tar", ".keras", ".onnx", ".onnx_data", ".gguf", ".distcp")
+WEIGHT_ENDINGS = (".ckpt", ".safetensors", ".pth", ".pth.tar", ".pt.tar", ".keras", ".onnx", ".onnx_data", ".gguf")
 IMAGES = frozenset("image img video frame sample pixel generated generation gen fake batch".split())
 CACHE_FOLDER = re.compile(r"(^|/)(([^/]*[-_])?(caches?|latents)|cache[-_][^/]*|latent)/", re.I)
 """Folders in which trainers keep what they have computed of the training data."""
-ORBAX_CHUNK = re.compile(r"/d/[0-9a-f]{32}$")
-"""Where Orbax keeps the weights of a JAX model."""
+WEIGHT_SHARD = re.compile(r"(/d/[0-9a-f]{32}|\.distcp|\.weight/\w+\.pt)$")
+"""Where Orbax, torch.distributed and DeepSpeed keep parts of a network without their keys."""
+NUMBERED_CHECKPOINT = re.compile(r"(^|/)(checkpoint|ckpt|weight|model)s?/\d+\.(pt|pkl|bin)$")
+"""Weights that are named only by their step, as those of DiT are."""
 SET_OF_IMAGES = re.compile(r"(samples|images|imgs|generated)[^./]*", re.I)
 """A whole key, or a name without its ending, that no layer of a network and no annotation of one image has."""
 ASIDE = re.compile(
@@ -85,7 +87,7 @@ def suggests_other_data(name: str) -> bool:
     >>> [suggests_other_data(name) for name in ("optimizer.bin", "cat.safetensors", "samples_ema.pth", "out.pt")]
     [True, True, False, False]
     """
-    if CACHE_FOLDER.search(name) or ORBAX_CHUNK.search(name):
+    if CACHE_FOLDER.search(name) or WEIGHT_SHARD.search(name) or NUMBERED_CHECKPOINT.search(name):
         return True
     words = file_words(name)
     if name.lower().endswith((".npy", ".npz")):  # hardly anybody saves weights so, and samples are named after their model

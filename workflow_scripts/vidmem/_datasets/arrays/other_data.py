@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from itertools import pairwise
 from typing import NamedTuple
 
@@ -24,7 +24,7 @@ from .hints import (
     words_of,
 )
 from .layout import SIDE, USUAL_ROWS, Layout, shows_pictures
-from .neighbours import correlation, is_smooth, lines_along, numbers
+from .neighbours import correlation, is_smooth, lines_along, numbers, share_edges
 
 SMALLEST_SIDE = 8
 """An array with sides of so many values may hold images, although those below SIDE are not read."""
@@ -34,6 +34,10 @@ LATENT_SCALE = 7
 """An image is more than so many times as wide as its latents."""
 MOST_CLASSES = 32
 """A mask or a table of labels has at most so many distinct values where it is looked at."""
+FEWEST_LAYERS = 4
+"""Fewer pairs of a matrix and a vector may be the splits of a data set, with their labels."""
+RANDOM_STATE = np.dtype([("seed", "<u8"), ("left", "<i4"), ("seeded", "<i4"), ("words", "<u8", 625), ("normal", "V40")])
+"""The 5,056 bytes of torch.get_rng_state(): a Mersenne Twister, whose position and words of 32 bits are stored in 64."""
 
 
 class Setting(NamedTuple):
@@ -44,18 +48,26 @@ class Setting(NamedTuple):
         has_weights: whether that file has the weights of a network.
         namesake: gives uint8 [H, W, 3] of the image or video whose name the file has; None without such a file.
         of_samples: whether the file lies among samples, and not among real data.
+        is_beside_image: whether its namesake is an image, and no video.
     """
 
     file: str
     has_weights: bool
     namesake: Callable[[], np.ndarray | None] | None
     of_samples: bool
+    is_beside_image: bool = False
 
 
 def is_weight(key: str, stored: StoredArray) -> bool:
     """Whether an array belongs to a network or an optimizer. The filters of a patch embedding would pass for images."""
     is_kernel = len(stored.shape) == 4 and stored.shape[2:] == (3, 3)  # the only sign in a bare list of weights
     return not SET_OF_IMAGES.fullmatch(key) and (stored.is_parameter or is_kernel or bool(PARAMETER.search(key)))
+
+
+def has_layers(arrays: Iterable[StoredArray]) -> bool:
+    """Whether matrices are followed by their biases, which is the only sign in a bare list of a transformer's weights."""
+    shapes = (stored.shape for stored in arrays if stored.dtype.kind == "f")
+    return sum(len(matrix) == 2 and bias == matrix[:1] for matrix, bias in pairwise(shapes)) >= FEWEST_LAYERS
 
 
 def has_plausible_size(stored: StoredArray) -> bool:
@@ -77,6 +89,10 @@ def is_other_data(key: str, stored: StoredArray, layout: Layout | None, setting:
 
     A name or a place that suggests so counts only if the values do not show images.
     """
+    if _is_random_state(stored) or _is_schedule(stored):
+        return True
+    if setting.is_beside_image and _is_batch_of_other_channels(stored):
+        setting = setting._replace(namesake=None)  # the image is its preview
     words = file_words(key) | words_of(key.rpartition("/")[0])
     if CACHE_FOLDER.search(setting.file) or not (suggests_images(key) or suggests_images(setting.file)):
         words |= file_words(setting.file) | folder_words(setting.file)
@@ -86,7 +102,7 @@ def is_other_data(key: str, stored: StoredArray, layout: Layout | None, setting:
         return is_suggested
     if is_suggested and setting.namesake and key.startswith("latents_"):  # musubi-tuner adds channels for masks
         return True
-    if _is_latent(stored, layout, words, setting):
+    if _is_latent(stored, layout, words, setting) or _is_output_of_vae(stored, layout, key, setting):
         return True
     if layout is None or layout.axes == "HW":
         return is_suggested or is_sidecar or _is_noise(stored, layout) or _repeats_namesake(stored, layout, setting)
@@ -97,6 +113,29 @@ def is_other_data(key: str, stored: StoredArray, layout: Layout | None, setting:
     if is_suggested or (setting.namesake is not None and layout.size("N") * layout.size("T") == 1):
         return not shows_pictures(stored.read(), layout) or _repeats_namesake(stored, layout, setting)
     return _is_noise(stored, layout)
+
+
+def _is_random_state(stored: StoredArray) -> bool:
+    """Whether an array has states of torch's random generator, such as one for each rank. Their zeros make them smooth."""
+    if stored.dtype != np.uint8 or stored.shape[-1] % RANDOM_STATE.itemsize:
+        return False
+    row = stored.read()[(0,) * (len(stored.shape) - 1)]
+    (state,) = np.frombuffer(copied(row[: RANDOM_STATE.itemsize]).tobytes(), RANDOM_STATE)
+    return bool(state["seeded"] == 1 and state["words"].max() < 2**32)
+
+
+def _is_schedule(stored: StoredArray) -> bool:
+    """Whether an array is one row that only rises or only falls, as noise levels do."""
+    if stored.dtype.kind != "f" or stored.shape[-1] != math.prod(stored.shape):
+        return False
+    steps = np.diff(lines_along(stored.read(), -1))
+    return bool((steps > 0).all() or (steps < 0).all())
+
+
+def _is_batch_of_other_channels(stored: StoredArray) -> bool:
+    """Whether an array has several items of two or four channels, which are not the flow or the latents of one image."""
+    shape = stored.shape
+    return math.prod(shape[:-3]) > 1 and bool({2, 4} & {shape[-3], shape[-1]})
 
 
 def _has_classes(stored: StoredArray) -> bool:
@@ -126,7 +165,21 @@ def _is_latent(stored: StoredArray, layout: Layout | None, words: set[str], sett
         return is_suggested
     if "C" not in layout.axes and (words & {"latent", "cache"} or not shows_pictures(stored.read(), layout)):
         return True
-    # Latents may have the shape of a batch of images, but not its values.
+    return _has_latent_values(stored)
+
+
+def _is_output_of_vae(stored: StoredArray, layout: Layout | None, key: str, setting: Setting) -> bool:
+    """Whether an array in a folder such as vae/ has latents. That may also name the model that made a batch of images."""
+    if "vae" not in words_of(setting.file.rpartition("/")[0]) or suggests_images(setting.file) or suggests_images(key):
+        return False
+    if not _has_latent_channels(stored) or (layout and "C" in layout.axes):
+        return False
+    may_be_grey_samples = setting.of_samples and len(stored.shape) == 3 and not share_edges(stored.read())
+    return not may_be_grey_samples and _has_latent_values(stored)
+
+
+def _has_latent_values(stored: StoredArray) -> bool:
+    """Latents may have the shape of a batch of images, but not its values."""
     return bool(np.quantile(lines_along(stored.read(), -1), 0.01) < -1.25)
 
 

@@ -14,9 +14,9 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ...errors import ClipError
 from ..arrays.containers.signatures import may_be_container
-from ..arrays.hints import CACHE_FOLDER, LATENTS, is_damaged_other_data, suggests_images, words_of
+from ..arrays.hints import CACHE_FOLDER, LATENTS, WEIGHT_SHARD, is_damaged_other_data, suggests_images, words_of
 from ..items.guesses import Guesses, spread
-from ..items.item import UNREAD, UNREAD_ARRAYS, Item, Place
+from ..items.item import IMAGE_SUFFIXES, UNREAD, UNREAD_ARRAYS, Item, Place
 from ..items.places import ARRAY, parse_part, part_text
 from .array_sides import Side, sides_of
 from .captions import Caption
@@ -148,6 +148,8 @@ class ArrayFiles:
         from ..arrays.other_data import Setting
 
         name = self._tree.name(path)
+        if WEIGHT_SHARD.search(name):
+            return {}
         namesake = self._namesake(path)
         try:
             container = open_container(self._tree.place(path), self._tree.most_gb)
@@ -156,7 +158,8 @@ class ArrayFiles:
                     return None
                 raise ClipError("undecodable", "a damaged array")
             shown = partial(_glimpse, self._tree.place(namesake)) if namesake else None
-            setting = Setting(name, False, shown, bool(self._source.get("of_samples")))
+            is_beside_image = namesake is not None and namesake.suffix.lower() in IMAGE_SUFFIXES
+            setting = Setting(name, False, shown, bool(self._source.get("of_samples")), is_beside_image)
             batches, unread = batches_in(container, setting, self._source["sequences"])
         except ClipError as error:
             is_sidecar = namesake is not None and not self._source.get("of_samples")
