@@ -8,8 +8,10 @@ import pytest
 
 from array_files import Tensor, idx_bytes, npy_bytes, npz_bytes, safetensors_bytes, torch_bytes, zip_bytes
 from trainer_folders import fill, footage, grid, listed, view
+from vidmem._compat.older_audits import with_other_reading
 from vidmem._datasets.folders.folder import NO_FOOTAGE
 from vidmem._datasets.items.item import UNREAD
+from vidmem._datasets.samples.listing import list_made
 
 
 def batch(count=16, side=32):
@@ -68,6 +70,7 @@ def healthy_files():
         "betas.npy": npy_bytes(np.linspace(1e-4, 0.02, 1024)[None]),
         "vae/0.pt": torch_bytes(latents(1) * np.float32([1, -1, 2, -2])[:, None, None]),
         "vae/1.pt": torch_bytes(latents(1, 16, 5)),
+        "vae/2.pt": torch_bytes(latents(1, 4)),
         "Makefile": "all:\n\ttrain\n" * 200,
     }
 
@@ -105,6 +108,20 @@ def test_masks_that_a_release_took_for_images_are_marked_for_the_gate(tmp_path):
     found = listed(fill(tmp_path, healthy_files() | {"a.png": view(0, 256, 256)}))
     assert "array_formats" in found["masks.npy"].read_as
     assert not any(found[name].read_as for name in ("y.npz", "a_0256x0256_sd.npz", "cifar10-32x32.npz"))
+
+
+@pytest.mark.parametrize(("name", "words"), [("x_test.npy", "named arrays"), ("masks.npy", "array formats")])
+def test_the_gate_knows_of_arrays_that_a_release_took_for_samples(tmp_path, name, words):
+    fill(tmp_path, {name: npy_bytes(np.uint8(batch()[:, :1] > 0) * 255), "a.png": view(0)})
+    (made,) = list_made("model", {"path": str(tmp_path), "captions": "none"})
+
+    def verdict(marks, prompts):
+        model = {"read_as": {"generated": marks}, "prompts": prompts, "content": {}}
+        return {"provenance": {"vidmem": "0.5.0", "corpus_sha256": "equal"}, "models": {"model": model}}
+
+    older, note = with_other_reading(verdict(made.item.read_as, ["a"]), verdict(["arrays"], ["a", name]))
+    assert words in note
+    assert older["models"]["model"]["prompts"] is None
 
 
 def test_an_array_beside_an_image_of_its_name_may_show_something_else(tmp_path):

@@ -172,7 +172,8 @@ def _is_output_of_vae(stored: StoredArray, layout: Layout | None, key: str, sett
     """Whether an array in a folder such as vae/ has latents. That may also name the model that made a batch of images."""
     if "vae" not in words_of(setting.file.rpartition("/")[0]) or suggests_images(setting.file) or suggests_images(key):
         return False
-    if not _has_latent_channels(stored) or (layout and "C" in layout.axes):
+    has_image_channels = layout and "C" in layout.axes and (layout.axes[0], stored.shape[0]) != ("C", 1)  # no batch of one
+    if has_image_channels or not _has_latent_channels(stored):
         return False
     may_be_grey_samples = setting.of_samples and len(stored.shape) == 3 and not share_edges(stored.read())
     return not may_be_grey_samples and _has_latent_values(stored)

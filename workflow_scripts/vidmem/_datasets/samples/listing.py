@@ -20,6 +20,8 @@ from ..._base.lists.caption_text import checked_text
 from ..._base.lists.list_cells import LEFT_OUT, not_negative, whole_number
 from ..._base.lists.list_faults import Faults, each_made
 from ...errors import VidmemError
+from ..folders.array_files import ARRAY_FORMATS
+from ..folders.array_sides import NAMED_ARRAYS
 from ..folders.folder import SIDE_FILES
 from ..folders.tiff_pages import as_pages
 from ..folders.tree import is_hidden, is_packed, matcher
@@ -245,9 +247,14 @@ def _list_rows(path: Path, exclude: Iterable[str] = ()) -> Iterator[tuple[str, d
 
 def _folder_rows(name: str, model: dict, inputs: Inputs) -> Iterator[tuple[str, dict[str, str], Item]]:
     """Yield path, cells and file of each clip in a folder. If names are prompts, 'a red ball-3.mp4' is sample 3."""
-    for place, item in _folder_items(name, model):
+    items = list(_folder_items(name, model))
+    # A verdict has only the marks of samples, and the gate must know of arrays that a release took for samples.
+    marks = {mark for place, item in items if _is_stray(place, item) for mark in item.read_as} & {ARRAY_FORMATS, NAMED_ARRAYS}
+    for place, item in items:
         if _is_stray(place, item) or inputs.is_input(place, item):
             continue
+        if lacking := marks.difference(item.read_as):
+            item = replace(item, read_as=(*item.read_as, *sorted(lacking)))
         prompt, sample = item.caption, ""
         numbered = re.fullmatch(r"(.+)-(\d{1,6})", prompt) if model["captions"] == "filename" else None
         if numbered:
