@@ -10,7 +10,7 @@ from array_files import Tensor, idx_bytes, npy_bytes, npz_bytes, safetensors_byt
 from trainer_folders import fill, footage, grid, listed, view
 from vidmem._compat.older_audits import with_other_reading
 from vidmem._datasets.folders.folder import NO_FOOTAGE
-from vidmem._datasets.items.item import UNREAD
+from vidmem._datasets.items.item import UNREAD, UNREAD_ARRAYS
 from vidmem._datasets.samples.listing import list_made
 
 
@@ -66,7 +66,8 @@ def healthy_files():
         "checkpoint-500/__0_0.distcp": rng.bytes(9000),
         "checkpoints/0050000.pt": rng.bytes(9000),
         "zero/proj.weight/exp_avg.pt": torch_bytes({"param": noise(64, 64)}),
-        "qwen_image_lora.safetensors": safetensors_bytes(weights),
+        "qwen_image_lora.safetensors": safetensors_bytes(weights)[:-99],
+        "hunyuan_video_lora.safetensors": bytes(9000),
         "betas.npy": npy_bytes(np.linspace(1e-4, 0.02, 1024)[None]),
         "vae/0.pt": torch_bytes(latents(1) * np.float32([1, -1, 2, -2])[:, None, None]),
         "vae/1.pt": torch_bytes(latents(1, 16, 5)),
@@ -122,6 +123,15 @@ def test_the_gate_knows_of_arrays_that_a_release_took_for_samples(tmp_path, name
     older, note = with_other_reading(verdict(made.item.read_as, ["a"]), verdict(["arrays"], ["a", name]))
     assert words in note
     assert older["models"]["model"]["prompts"] is None
+
+
+@pytest.mark.parametrize("is_raw", [False, True])
+def test_the_gate_passes_over_only_the_dumps_that_a_release_ignored(tmp_path, is_raw):
+    were_ignored = dict.fromkeys(["generated.bin", "fake.pt", "samples.safetensors", "a.npz"], True)
+    were_ignored |= dict.fromkeys(["samples.pt", "images.bin", "out.npz"], False)
+    content = batch().tobytes() if is_raw else torch_bytes(batch())[:-999]
+    found = listed(fill(tmp_path, dict.fromkeys(were_ignored, content) | {"a.png": view(0)}), of_samples=True)
+    assert {name: UNREAD_ARRAYS in item.read_as for name, item in found.items() if item.problem} == were_ignored
 
 
 def test_an_array_beside_an_image_of_its_name_may_show_something_else(tmp_path):

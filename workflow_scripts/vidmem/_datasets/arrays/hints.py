@@ -39,6 +39,8 @@ ASIDE = re.compile(
     r"[-_ ](with|and|no|without)[-_ ].*|(?<=s)[-_]labels|(label|depth|attn|noise|sigma|eps|id|index|timestep)[-_=]?\d+", re.I
 )
 """What the name of a file of images says of their company or their settings, as in samples_with_labels and samples_depth12."""
+ADAPTER = re.compile(r"(image|video)[-_]lora[^/]*\.safetensors$", re.I)
+"""The LoRA of a model such as Qwen-Image or HunyuanVideo."""
 CLASS_FOLDER = re.compile(r"label[-_=]?\d+", re.I)
 QUALIFIERS = frozenset("train val test gt map npy vae optical".split())
 """Words that do not change what a folder is said to hold."""
@@ -78,7 +80,7 @@ def folder_words(path: str) -> set[str]:
 def suggests_images(name: str) -> bool:
     """Whether the name of a file, without its folders, speaks of images and of no other data."""
     words = file_words(name)
-    return bool(words & IMAGES) and not words & OTHER_DATA
+    return bool(words & IMAGES) and not words & OTHER_DATA and not ADAPTER.search(name)
 
 
 def suggests_other_data(name: str) -> bool:

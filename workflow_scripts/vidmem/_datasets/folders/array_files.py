@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ...errors import ClipError
 from ..arrays.containers.signatures import may_be_container
-from ..arrays.hints import CACHE_FOLDER, LATENTS, WEIGHT_SHARD, is_damaged_other_data, suggests_images, words_of
+from ..arrays.hints import CACHE_FOLDER, LATENTS, WEIGHT_SHARD, is_damaged_other_data, words_of
 from ..items.guesses import Guesses, spread
 from ..items.item import IMAGE_SUFFIXES, UNREAD, UNREAD_ARRAYS, Item, Place
 from ..items.places import ARRAY, parse_part, part_text
@@ -24,7 +24,7 @@ from .embedding_files import embedding_files
 from .endings import rules_out_arrays
 from .sequences import FEWEST, KEPT_APART, NONE, ROUGH, SMOOTH, continuity, rate_of
 from .tree import ARRAYS, Tree, is_archive
-from .unread_files import namesake_of
+from .unread_files import namesake_of, was_named
 
 if TYPE_CHECKING:
     import numpy as np
@@ -222,7 +222,7 @@ class ArrayFiles:
         was_opened = path.suffix.lower() in ARRAYS and not file.part  # by 0.5.0, too
         if "fault" in survey:
             status, reason = survey["fault"]
-            mark = "" if was_opened or suggests_images(name) else UNREAD_ARRAYS
+            mark = "" if (was_opened or was_named(path)) and not self._namesake(path) else UNREAD_ARRAYS
             yield make(name, file, Caption(), "unread_files", mark, problem=f"{UNREAD}: {reason}", status=status)
             return
         unread = {key: why for key, why in survey["unread"].items() if not self._is_excluded(path, key)}

@@ -62,7 +62,7 @@ from .sequences import (
 from .stored_twice import STORED_TWICE, StoredTwice
 from .tiff_pages import page_items, stacks_among
 from .tree import HIDDEN, MASK, Tree, is_archive
-from .unread_files import may_hold_footage, why_unknown, why_unread
+from .unread_files import is_dump, may_hold_footage, was_named, why_unknown, why_unread
 
 if TYPE_CHECKING:
     import numpy as np
@@ -245,7 +245,7 @@ class Folder:
         mark = "unread_files" if problem.startswith(UNREAD) else "side_files" if problem in (HIDDEN, MASK) else ""
         packed = UNREAD_ARCHIVES * (entry.problem.startswith(UNREAD) and is_archive(path.name))
         content = EMBEDDED_IMAGES * (problem.startswith(UNREAD) and path in self._embedding)
-        if path in self._unknown:
+        if path in self._unknown or (self._unread.get(path) and is_dump(path.name) and not was_named(path)):
             content = UNREAD_ARRAYS
         if path in self._arrays.formerly_read:
             mark = mark or ARRAY_FORMATS

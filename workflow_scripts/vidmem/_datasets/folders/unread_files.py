@@ -84,6 +84,8 @@ ROW_OF_NUMBERS = re.compile(rb"^(?:[-+.\deE]+[,;\t ]){%d}" % (FEWEST_COLUMNS - 1
 TABLE_BYTES = 2**18
 """So much of a text table is searched for such a row."""
 TEXT_TABLES = (".csv", ".tsv")
+FORMERLY_NAMED = re.compile(r"(^|[^a-z])((data|test)_batch|images|imgs|videos|frames|samples|^sample|pixels)([^a-z]|$)", re.I)
+"""Names of the pickles and dumps that 0.5.0 counted as not read."""
 UNKNOWN_FORMAT = "a file of an unknown format: if it has images, save them with numpy.save"
 FLAT_TABLE = "a table with many numbers in each row: if these are images, save them with numpy.save"
 
@@ -103,6 +105,16 @@ def is_cached(name: str) -> bool:
     return name.lower().endswith((*TENSORS, ".arrow")) and bool(CACHE_FOLDER.search(name))
 
 
+def was_named(path: Path) -> bool:
+    """Whether 0.5.0, too, counted a pickle or a dump as not read. The gate against its verdicts passes over the others."""
+    return bool(FORMERLY_NAMED.search(path.stem)) and not path.name.lower().endswith((".safetensors", *CHECKPOINTS))
+
+
+def is_dump(name: str) -> bool:
+    """Whether a file has the ending of a pickle, of tensors or of raw bytes."""
+    return name.lower().endswith((*TENSORS, *CHECKPOINTS))
+
+
 def why_unread(tree: Tree, path: Path, stems: Container[Path]) -> str:
     """Why a file has a format for images or videos that is not read, with what to do; '' for any other file.
 
@@ -117,7 +129,7 @@ def why_unread(tree: Tree, path: Path, stems: Container[Path]) -> str:
     if remedy := remedy_of(name):
         return "" if path.with_suffix("") in stems and remedy.startswith("convert") else f"a format that is not read: {remedy}"
     start = tree.start(path)
-    if name.lower().endswith((*TENSORS, *CHECKPOINTS)):
+    if is_dump(name):
         why = POINTER if start.startswith(POINTER_START) else "a pickle or a dump that cannot be read: save it with numpy.save"
         return why if suggests_images(name) and not namesake_of(path, stems) else ""
     if ending == ".parquet" and start.startswith(POINTER_START):
@@ -156,8 +168,8 @@ def _why_by_signature(start: bytes) -> str:
 
 
 def _why_binary(name: str, start: bytes, size: int) -> str:
-    is_dump = name.endswith(".msgpack") and suggests_images(name)
-    if (name.lower().endswith(BOOKKEEPING) and not is_dump) or suggests_other_data(name):
+    has_samples = name.endswith(".msgpack") and suggests_images(name)
+    if (name.lower().endswith(BOOKKEEPING) and not has_samples) or suggests_other_data(name):
         return ""
     if start.startswith(POINTER_START):
         return POINTER
