@@ -11,6 +11,7 @@ Both also carry the recipe: a digest of the parameters of the job that wrote the
 
 from __future__ import annotations
 
+import mmap
 import os
 import re
 import struct
@@ -116,6 +117,12 @@ class CheckedFile:
                 continue
             check_block(self.path, self.footer, number, self.content[number * block : (number + 1) * block])
             self._checked[number] = True
+            self._release()
+
+    def _release(self) -> None:
+        """Unmap the pages that a check has read. They count as memory of the job, once for each map of the file."""
+        if hasattr(mmap, "MADV_DONTNEED") and isinstance(pages := self.content.base, mmap.mmap):
+            pages.madvise(mmap.MADV_DONTNEED)
 
 
 def check_block(path: Path | str, footer: Footer, number: int, content: bytes | np.ndarray) -> None:

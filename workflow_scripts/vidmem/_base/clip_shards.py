@@ -63,6 +63,10 @@ class ClipShards:
     def _held(self) -> pd.DataFrame:
         return stacked([load_table(path).assign(shard=number) for number, path in enumerate(self.paths)])
 
+    @cached_property
+    def _held_ids(self) -> pd.Index:
+        return pd.Index(self._held["clip_id"], dtype=object)
+
     def each(self, *columns: str) -> Iterator[pd.DataFrame]:
         """Yield the table in parts, in the order of the shards. A part has at least the named columns; without names, all."""
         for batch in self.batches:
@@ -112,7 +116,9 @@ class ClipShards:
         """The same rows with the column `shard`, which is a place in `paths`."""
         wanted = set(clip_ids) - {""}
         if self.is_held:
-            return rows_with(self._held, wanted).reset_index(drop=True)
+            with self._lock:  # an index builds its hash table at the first call
+                places = self._held_ids.get_indexer_for(pd.Index([*wanted], dtype=object))
+            return self._held.take(np.sort(places[places >= 0])).reset_index(drop=True)
         with self._lock:
             self._look_up({name for name in wanted if name not in self._shard_of})
         numbers = {number for name in wanted if (number := self._shard_of[name]) is not None}

@@ -23,6 +23,9 @@ from .recording import Recording
 _SHOWN = 16
 """Frames of a whole video that are shown around a match."""
 
+NOTED_AHEAD = 5000
+"""So many clips of a corpus are looked up at the start, and the others when they are needed."""
+
 
 def _span(video: Recording, frame: int, length: int) -> range:
     first = max(0, min(frame - length // 4, video.frames - length))
@@ -68,7 +71,8 @@ class Frames:
         self.sets = {name: ClipShards(paths) for name, paths in tables.items()}
         for name, shards in self.sets.items():
             if shards.is_held:
-                self._note(name, next(shards.each())["clip_id"].tolist())
+                clip_ids = next(shards.each())["clip_id"]
+                self._note(name, (clip_ids[:NOTED_AHEAD] if name.startswith("corpus-") else clip_ids).tolist())
 
     @cached_property
     def clips(self) -> pd.DataFrame:

@@ -15,6 +15,8 @@ from .references import Candidates, ReferenceShards
 
 ROOM = 2**24
 """Numbers of the descriptors that are compared at once: 64 MB."""
+CLIPS_AT_ONCE = 4096
+"""The descriptors of so many candidates are copied at once. The one shard of a scan may have a whole data set."""
 
 
 class Clips(NamedTuple):
@@ -59,11 +61,14 @@ def scored_candidates(
     places = {name: place for place, name in enumerate(dict.fromkeys(names))}
     asked = Clips(np.array([*places], str), np.array([places[name] for name in names], int)[query])
     clips = Clips(known, number)
-    shards = np.array([references.number_of(name) for name in known.tolist()], int)[number]
-    tables = [
-        _scored(metric, queries, asked.only(shards == shard), references.shard(shard), clips.only(shards == shard))
-        for shard in np.unique(shards).tolist()
-    ]
+    shards = np.array([references.number_of(name) for name in known.tolist()], int)
+    tables = []
+    for shard in np.unique(shards).tolist():
+        features = references.shard(shard)
+        own = np.flatnonzero(shards == shard)
+        for first in range(0, len(own), CLIPS_AT_ONCE):
+            chosen = np.isin(number, own[first : first + CLIPS_AT_ONCE])
+            tables.append(_scored(metric, queries, asked.only(chosen), features, clips.only(chosen)))
     return pd.concat(tables, ignore_index=True) if tables else pd.DataFrame()
 
 
