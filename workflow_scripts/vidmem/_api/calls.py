@@ -71,7 +71,7 @@ def compare(
 
     Args:
         generated, training: each a file, a folder of frames, a PIL image, a list of frames, an array, or a pipeline's output.
-            An opened animation is a video. Of a TIFF, every page is compared.
+            An opened animation is a video. Every page of a TIFF is compared.
             An array or tensor has its channels first or last. Its values are 0 to 255, 0 to 1, or -1 to 1.
         content_threshold, motion_threshold: scores from which a segment is flagged in `matches`.
         fps: rate in Hz of frames that are no video file. Without it, 24 or more frames have 24 Hz, and fewer have 8 Hz.

@@ -109,44 +109,49 @@ def parser() -> Parser:
             own.add_argument(
                 "--verbose", action="store_true", help="also show Snakemake's call, plan and jobs, all files and all notes"
             )
-        if name != "init":
-            own.add_argument(
-                "--weights", metavar="FILE", help="SSCD's weights in place of a download: Meta's sscd_disc_mixup.torchscript.pt"
-            )
-        if name in SUBJECTS:
-            own.add_argument("subject", metavar=SUBJECTS[name], help="without FILE.yaml, the only audit in ./results is asked")
-        if name in ("audit", "content", "compare", *BEFORE_TRAINING):
-            own.add_argument("--json", action="store_true", help="print the result as JSON, and all else to stderr")
-            own.add_argument("--fail-on-copies", action="store_true", help=f"exit with {COPIES_FOUND} if a copy is verified")
-        if name in ("audit", "content"):
-            own.add_argument(
-                "--fail-on-memorized",
-                action="store_true",
-                help=f"exit with {COPIES_FOUND} if the answer on content is memorized",
-            )
-        if name == "audit":
-            own.add_argument(
-                "--follow", action="store_true", help="audit each new sample of --generated while a training runs, until Ctrl-C"
-            )
-        if name == "find":
-            own.add_argument("--levels", dest="clip_levels", **READING["levels"])
-        if name == "collection":
-            own.add_argument("--held-out", dest="unseen", metavar="FOLDER", help="in place of the audit's own held-out data")
-        if name == "gate":
-            own.add_argument("--fail-on-memorized", action="store_true", help="also fail if a training source is newly exposed")
-        if name in ("audit", "content", "gate", *BEFORE_TRAINING):
-            own.add_argument(
-                "--labels", metavar="FILE", help="decisions that the page saved; later runs on these folders keep them; or none"
-            )
-        if name in BEFORE_TRAINING:
-            own.add_argument("--fail-on-leaks", action="store_true", help=f"exit with {COPIES_FOUND} if two sets share footage")
-            add_duplicate_options(own, name == "split")
-        elif name != "init":
-            for kind in ("content", "motion"):
-                own.add_argument(f"--{kind}-threshold", type=SCORE, metavar="X", help=f"score from which {kind} is flagged")
-        if name in ("audit", "content", "literature", "preflight", "trial", "estimate"):
-            add_options(own)
+        _add_named_options(own, name)
     return top
+
+
+def _add_named_options(own: Parser, name: str) -> None:
+    """Add the options that the command of this name has."""
+    if name != "init":
+        own.add_argument(
+            "--weights", metavar="FILE", help="SSCD's weights in place of a download: Meta's sscd_disc_mixup.torchscript.pt"
+        )
+    if name in SUBJECTS:
+        own.add_argument("subject", metavar=SUBJECTS[name], help="without FILE.yaml, the only audit in ./results is asked")
+    if name in ("audit", "content", "compare", *BEFORE_TRAINING):
+        own.add_argument("--json", action="store_true", help="print the result as JSON, and all else to stderr")
+        own.add_argument("--fail-on-copies", action="store_true", help=f"exit with {COPIES_FOUND} if a copy is verified")
+    if name in ("audit", "content"):
+        own.add_argument(
+            "--fail-on-memorized",
+            action="store_true",
+            help=f"exit with {COPIES_FOUND} if the answer on content is memorized",
+        )
+    if name == "audit":
+        own.add_argument(
+            "--follow", action="store_true", help="audit each new sample of --generated while a training runs, until Ctrl-C"
+        )
+    if name == "find":
+        own.add_argument("--levels", dest="clip_levels", **READING["levels"])
+    if name == "collection":
+        own.add_argument("--held-out", dest="unseen", metavar="FOLDER", help="in place of the audit's own held-out data")
+    if name == "gate":
+        own.add_argument("--fail-on-memorized", action="store_true", help="also fail if a training source is newly exposed")
+    if name in ("audit", "content", "gate", *BEFORE_TRAINING):
+        own.add_argument(
+            "--labels", metavar="FILE", help="decisions that the page saved; later runs on these folders keep them; or none"
+        )
+    if name in BEFORE_TRAINING:
+        own.add_argument("--fail-on-leaks", action="store_true", help=f"exit with {COPIES_FOUND} if two sets share footage")
+        add_duplicate_options(own, name == "split")
+    elif name != "init":
+        for kind in ("content", "motion"):
+            own.add_argument(f"--{kind}-threshold", type=SCORE, metavar="X", help=f"score from which {kind} is flagged")
+    if name in ("audit", "content", "literature", "preflight", "trial", "estimate"):
+        add_options(own)
 
 
 def parse(words: Sequence[str]) -> argparse.Namespace:

@@ -72,6 +72,7 @@ def healthy_files():
         "vae/0.pt": torch_bytes(latents(1) * np.float32([1, -1, 2, -2])[:, None, None]),
         "vae/1.pt": torch_bytes(latents(1, 16, 5)),
         "vae/2.pt": torch_bytes(latents(1, 4)),
+        "results/weights/sscd_int8": rng.bytes(9000),
         "Makefile": "all:\n\ttrain\n" * 200,
     }
 

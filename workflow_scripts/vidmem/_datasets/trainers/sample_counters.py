@@ -10,7 +10,7 @@ from collections.abc import Collection, Mapping
 from itertools import pairwise
 
 FILES_PER_FOLDER = 1000
-"""Of EDM's generate.py, and of StyleGAN's dataset_tool.py."""
+"""EDM's generate.py and StyleGAN's dataset_tool.py begin a new folder after so many files."""
 MIN_FITTING_SHARE = 0.9
 """Share of the names that must fit. A folder may also hold a preview."""
 _NUMBER = re.compile(r"(?<!\d)\d{1,18}(?!\d)")

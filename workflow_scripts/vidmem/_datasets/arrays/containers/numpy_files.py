@@ -69,7 +69,7 @@ def npy_entries(region: Region) -> Entries:
 
 
 def npz_entries(region: Region, archive: zipfile.ZipFile) -> Entries:
-    """The arrays of a zip. Of a compressed one only the header is unpacked, unless it holds Python objects."""
+    """The arrays of a zip. Only the header of a compressed one is unpacked, unless it holds Python objects."""
     if SPARSE_MATRIX.issubset(archive.namelist()) and {"indptr.npy", "row.npy"}.intersection(archive.namelist()):
         return [("", Opaque("a sparse matrix"))]
     entries: Entries = []
