@@ -36,7 +36,10 @@ UNCERTAIN_RANGE = "uncertain_range"
 """Mark of an array whose contrast may be wrong. Descriptors bear that, but distances of pixels do not."""
 AS_IMAGE_FILES: Span = (0, 0)
 """Stands for integers of more than 8 bits that are scaled as those of an image file are."""
-HINT = "state it with --training-levels or --generated-levels (in Python with underscores), as LOW,HIGH or mean=M,std=S"
+HINT = (
+    "state --levels LOW,HIGH or mean=M,std=S; in an audit, use --training-levels or --generated-levels, "
+    "in Python training_levels= or generated_levels="
+)
 FAINT = 0.7
 """Values that stay this close to 0 may be pale images from -1 to 1, or centred images from 0 to 1."""
 INVISIBLE = 0.02
