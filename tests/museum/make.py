@@ -15,11 +15,14 @@ Each kind is a folder beside this file. Without a kind, all are made.
     inversions  `vidmem invert` with a model of the hub, because it would store the absolute path of a local one
     first_pass  `vidmem audit` with a first pass, of training data that has one photograph twice
     literature  `vidmem audit` and `vidmem literature` of small square images, which are read as windows
+    arrays      `vidmem audit` of two files of arrays, whose training rows have three versions of one photograph
+    parts       the small paper-video-part.yaml: half of a tiny WebVid with dead links, and curated prompts
 
 An exhibit has all that then lies in a user's folder, but for fetched weights, figures and pages, which take many bytes.
 It must hold no path of the machine that made it.
 """
 
+import csv
 import lzma
 import os
 import re
@@ -33,11 +36,13 @@ import time
 from collections.abc import Iterable
 from pathlib import Path
 
+import numpy as np
 import skimage.data
 import yaml
 from PIL import Image
 
 from long_videos import EDITS, film, seconds, write
+from small_data import CAPTIONS, laion, write_rows
 from training_sets import write_set
 
 MUSEUM = Path(__file__).parent
@@ -65,6 +70,7 @@ INVERT = ("invert", "items", "--model", "google/ddpm-cifar10-32", "--held-out", 
           "--device", "cpu", "--max-steps", "1", "--steps", "2", "--plan", "batch=1", "--plan", "samples=1")  # fmt: skip
 FIRST_PASS = (*FOLDERS[:5], "--cores", "2", "--config", "first_pass=True", FOLDERS[-1])
 LITERATURE = ("literature", "--held-out", "unseen", *FOLDERS[1:], "corpora={training: {size: [32, 32]}}")
+ARRAYS = ("audit", "--training", "data.npz", "--generated", "samples.npy", "--name", "samples", *FOLDERS[5:])
 
 
 def releases_in(kind: str) -> list[str]:
@@ -288,6 +294,49 @@ def make_literature(checkout: Path, folder: Path, exhibit: Path) -> None:
     pack(folder, ("unseen/*", *FOLDERS_PACKED), exhibit)
 
 
+def make_arrays(checkout: Path, folder: Path, exhibit: Path) -> None:
+    """The samples are floats from -1 to 1. The first copies the photograph that has versions."""
+
+    def images(*names: str) -> np.ndarray:
+        return np.stack([Image.fromarray(getattr(skimage.data, name)()).convert("RGB").resize((64, 64)) for name in names])
+
+    training = images("astronaut", "astronaut", "astronaut", "coffee", "chelsea")
+    training[1] = training[0, :, ::-1]
+    training[2] = Image.fromarray(training[0, 3:-3, 3:-3]).resize((64, 64))
+    folder.mkdir()
+    np.savez(folder / "data.npz", x_train=training, y_train=np.arange(len(training)), x_test=images("rocket"))
+    np.save(folder / "samples.npy", images("astronaut", "coins").transpose(0, 3, 1, 2).astype(np.float32) / 127.5 - 1)
+    run_python(checkout, folder, "-m", "vidmem", *ARRAYS)
+    pack(folder, ("data.npz", "samples.npy", *FOLDERS_PACKED), exhibit)
+
+
+def make_parts(checkout: Path, folder: Path, exhibit: Path) -> None:
+    """Every fourth training video of the part is missing. The others rotate, because the paper's filter rejects pans."""
+    shutil.copytree(checkout, folder, ignore=shutil.ignore_patterns(".snakemake", "museum"))
+    text = (folder / "tests/config/paper-video-part.yaml").read_text()
+    config = yaml.safe_load(text.replace("../../data/", "museum/").replace("../../", ""))
+    config |= {"run": "museum", "preset": "paper-video", "answer": {"missing": 0.5}}
+    for source in config["corpora"]["webvid"]["sources"]:
+        source["fraction"] = 0.5
+    (folder / "museum.yaml").write_text(yaml.safe_dump(config, sort_keys=False))
+    laion(folder / "museum")
+    for split, numbers in (("train", range(16)), ("val", range(16, 20))):
+        rows = [{"videoid": one, "page_dir": "0001", "name": f"{CAPTIONS[one % len(CAPTIONS)]} {one}"} for one in numbers]
+        write_rows(folder / f"museum/webvid/data/{split}/partitions/0000.csv", rows)
+    subprocess.run([*SNAKEMAKE, "--", "part"], cwd=folder, check=True)
+    photographs = iter(("astronaut", "coffee", "chelsea", "rocket", "camera", "coins", "page"))
+    for place, row in enumerate(csv.DictReader((folder / "results/museum/part.csv").read_text().splitlines())):
+        if place % 4 or row["split"] == "heldout":
+            image = Image.fromarray(getattr(skimage.data, next(photographs))()).convert("RGB").resize((96, 96))
+            if row["split"] == "heldout":  # a zoom matches no rotation, which keeps the baseline low
+                frames = [image.crop((step, step, 96 - step, 96 - step)).resize((64, 64)) for step in range(14)]
+            else:
+                frames = [image.rotate(2 * step * (-1) ** place).crop((16, 16, 80, 80)) for step in range(14)]
+            write(folder / row["path"], np.stack(frames))
+    subprocess.run(SNAKEMAKE, cwd=folder, check=True)
+    pack(folder, PACKED, exhibit)
+
+
 MAKERS = {
     "audits": make_audits,
     "folders": make_folders,
@@ -300,6 +349,8 @@ MAKERS = {
     "inversions": make_inversions,
     "first_pass": make_first_pass,
     "literature": make_literature,
+    "arrays": make_arrays,
+    "parts": make_parts,
 }
 
 if __name__ == "__main__":

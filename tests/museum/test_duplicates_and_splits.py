@@ -8,6 +8,7 @@ import pytest
 
 import vidmem
 from museum.make import DUPLICATES, MUSEUM, SPLIT, releases_in, unpack, write_photograph
+from sweeps import slow_except
 from training_sets import contents
 from vidmem._cli.command import snakemake_call
 
@@ -37,7 +38,7 @@ def sides_in(split):
     return pd.read_csv(split / "split.csv").set_index("file")["side"].to_dict()
 
 
-@pytest.mark.parametrize("release", releases_in("duplicates"))
+@pytest.mark.parametrize("release", slow_except(releases_in("duplicates"), "22ea0ed", "fb8af33a"))
 def test_a_search_for_duplicates_reads_no_video_again(release, opened, run):
     folder = opened("duplicates", release)
     planned = run(folder, *call(folder, *DUPLICATES, "-n", "--quiet", "host")).text

@@ -1,4 +1,4 @@
-"""An audit with a first pass, and a run of `literature`, go on with the commands by which a release made them."""
+"""Audits with a first pass and of arrays, and a run of `literature`, go on with the commands by which a release made them."""
 
 import json
 import shutil
@@ -7,10 +7,10 @@ import pandas as pd
 import pytest
 
 import vidmem
-from museum.make import FIRST_PASS, LITERATURE, MUSEUM, releases_in, unpack
+from museum.make import ARRAYS, FIRST_PASS, LITERATURE, MUSEUM, releases_in, unpack
 from museum.test_folder_audits import READING, call
 
-COMMANDS = {"first_pass": FIRST_PASS, "literature": LITERATURE}
+COMMANDS = {"first_pass": FIRST_PASS, "literature": LITERATURE, "arrays": ARRAYS}
 EXHIBITS = [(kind, release) for kind in COMMANDS for release in releases_in(kind)]
 
 
@@ -42,8 +42,9 @@ def test_it_keeps_its_findings_and_passes_the_gate_on_another_processor(kind, fo
     (folder / "released.json").write_text(json.dumps(before.verdict))
     run(folder, *call(folder, "gate", "released.json", *command[command.index("--cores") :]))
     note = pd.read_csv(results / "gate.csv")["note"][0]
-    assert ("cannot be verified" if kind == "literature" else "recognized by the hashes of its files") in note
+    assert ("cannot be verified" in note) == (kind == "literature")
+    assert ("recognized by the hashes of its files" in note) == (kind == "first_pass")
     after = vidmem.load_results(results)
     assert after.verdict["provenance"]["corpus"]["has_all_files"]
-    kept = ["generated_file", "training_file", "score", "verified"]
+    kept = ["generated_file", "training_file", "score", "verified", *(["versions"] if kind == "arrays" else [])]
     pd.testing.assert_frame_equal(after.memorized[kept], before.memorized[kept], atol=0.01)

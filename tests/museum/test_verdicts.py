@@ -50,10 +50,10 @@ def test_whole_videos_are_recognized_by_their_files(exhibit):
 
 
 @pytest.mark.parametrize("exhibit", WINDOWS)
-def test_windows_are_compared_with_a_doubt(exhibit):
+def test_windows_are_compared_with_a_doubt_unless_their_files_were_hashed(exhibit):
     row = gate(edited(exhibit)[0], released(exhibit))["against"]
     assert row["passes"]
-    assert "cannot be verified" in row["note"]
+    assert ("cannot be verified" in row["note"]) == ("corpus" not in released(exhibit)["provenance"])
 
 
 def test_two_releases_that_ran_on_different_processors_are_compared():

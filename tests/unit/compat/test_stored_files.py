@@ -25,11 +25,11 @@ from vidmem._report.gate.rows import COLUMNS, gate_text
 from vidmem._report.verdict_file import read_verdict
 
 FIRST, SECOND, THIRD, FOURTH = "c2f3d33", "653d54d", "b8fa1d5", "17c07a6"
-FIFTH, SIXTH, SEVENTH = "22ea0ed", "4ce4cb46", "7ca08d91"
+FIFTH, SIXTH, SEVENTH, EIGHTH = "22ea0ed", "4ce4cb46", "7ca08d91", "fb8af33a"
 MATCHES, SCORES = "matches/generated-text/0.motion.parquet", "scores/generated-text.parquet"
 
 
-@pytest.fixture(params=[FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH])
+@pytest.fixture(params=[FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH])
 def files(root, request):
     """Files that a released state wrote: all made the same audit."""
     return root / "tests/museum/files" / request.param
@@ -87,7 +87,7 @@ def test_settings_that_both_versions_had_must_agree(verdicts):
 def test_detectors_are_opened(files):
     found = load_detector(files / "detection/text.json")
     first = files.name == FIRST
-    assert found.quantity == {FIRST: "content", SIXTH: "joint", SEVENTH: "joint"}.get(files.name, "stability")
+    assert found.quantity == {FIRST: "content", SIXTH: "joint", SEVENTH: "joint", EIGHTH: "joint"}.get(files.name, "stability")
     assert found.draws == 1
     assert found.made_for["times"][0] == 999.0
     assert len(found.made_for["times"]) == (1 if first else 2)
