@@ -21,6 +21,7 @@ from PIL import Image
 from .._base.machine.private_names import missing_name
 from .._base.telemetry import import_onnxruntime
 from .._config.audit import sscd_weights
+from .._weights.loading import naming_bad_weights, replacement_hint
 from ..errors import VidmemError
 from .within_memory import halving, in_turns
 
@@ -101,12 +102,16 @@ def load_encoder(preset: Preset, weights: Path | str, threads: int = 1, device: 
         weights: file whose hash the fetch stage has checked.
         threads: CPU threads of the ONNX backend.
         device: 'cpu' or 'cuda'; the ONNX backend runs on the CPU only.
+
+    Raises:
+        WeightsError: the file is damaged, or does not have the format of the preset.
     """
     if preset.backend == "onnx":
-        return halving(load_onnx(weights, threads, SMALL_IMAGES_PER_CALL if preset.resize <= MAX_SMALL_SIDE else 1))
+        with naming_bad_weights(weights, "SSCD as an ONNX network", replacement_hint(preset.weights)):
+            return halving(load_onnx(weights, threads, SMALL_IMAGES_PER_CALL if preset.resize <= MAX_SMALL_SIDE else 1))
     if preset.backend == "integers":
         return in_turns(_load_integers(weights, device), preset.crop)
-    return in_turns(_load_torchscript(weights, preset.normalisation, device), preset.crop)
+    return in_turns(_load_torchscript(weights, preset, device), preset.crop)
 
 
 def load_onnx(weights: Path | str, threads: int, per_call: int = 1) -> Encoder:
@@ -147,7 +152,7 @@ def _load_integers(weights: Path | str, device: str) -> Encoder:
     return encode
 
 
-def _load_torchscript(weights: Path | str, normalisation: str, device: str) -> Encoder:
+def _load_torchscript(weights: Path | str, preset: Preset, device: str) -> Encoder:
     import torch
 
     try:
@@ -157,8 +162,10 @@ def _load_torchscript(weights: Path | str, normalisation: str, device: str) -> E
             from torch.jit._serialization import load
     except ImportError as error:
         raise missing_name("torch.jit.load", f"loading the TorchScript file {weights}", "torch") from error
-    network = load(str(weights), map_location=device).eval()
-    mean, std = (IMAGENET_MEAN, IMAGENET_STD) if normalisation == "imagenet" else (HALF, HALF)
+    torch.empty(0, device=device)  # a missing device fails here, and is not blamed on the file
+    with naming_bad_weights(weights, "SSCD as a TorchScript file", replacement_hint(preset.weights)):
+        network = load(str(weights), map_location=device).eval()
+    mean, std = (IMAGENET_MEAN, IMAGENET_STD) if preset.normalisation == "imagenet" else (HALF, HALF)
 
     def encode(images: np.ndarray) -> np.ndarray:
         scaled = (images.astype(np.float32) / 255 - mean) / std

@@ -20,6 +20,7 @@ import numpy as np
 
 from .._base.machine.faults import with_patience
 from .._base.machine.installed import install_command
+from .._weights.loading import load_state
 from ..errors import VidmemError
 
 if TYPE_CHECKING:
@@ -43,7 +44,7 @@ def load_estimator(name: str, weights: Path | str | None = None, device: str = "
         device: 'cpu' or 'cuda', for RAFT; DIS runs on the CPU.
 
     Raises:
-        VidmemError: an unknown name, or RAFT without weights.
+        VidmemError: an unknown name, or RAFT without weights that fit it.
     """
     if name == "dis":
         return _load_dis()
@@ -81,7 +82,7 @@ def _load_raft(name: str, weights: Path, device: str) -> Estimator:
     import torch
 
     network = raft_network(name)
-    network.load_state_dict(_load_state(weights))
+    load_state(network, weights, name)
     network = network.to(device).eval()
 
     def estimate(first: np.ndarray, second: np.ndarray) -> np.ndarray:
@@ -131,18 +132,6 @@ def _import_optical_flow() -> ModuleType:
             library.define(f"{operator}(Tensor dets, Tensor scores, float threshold) -> Tensor")
         from torchvision.models import optical_flow
     return optical_flow
-
-
-def _load_state(weights: Path) -> dict:
-    with open(weights, "rb") as file:
-        zipped = file.read(2) == b"PK"  # a file in torch's format is a zip archive; fetched files have no suffix
-    if not zipped:
-        from safetensors.torch import load_file
-
-        return load_file(weights)
-    import torch
-
-    return torch.load(weights, map_location="cpu", weights_only=True)
 
 
 def resize_flow(flow: np.ndarray, size: tuple[int, int]) -> np.ndarray:

@@ -33,6 +33,7 @@ from .._video.internal_errors import InternalErrors
 from .._video.keyframes import indexed_part, keyframes, spacing
 from .._video.reels import decoding_once
 from .._video.regions import Box, cut_region
+from .._weights.loading import WeightsError
 from .._weights.pinned import weights_hash
 from ..errors import USABLE, ClipError
 from .clip_features import ClipFeatures
@@ -281,6 +282,8 @@ def _indexed_row(
         if doubted and not _shows_something(video, wanted, sample):
             raise ClipError(row["status"], row["reason"])
         return _with_video(row, video, wanted, longest_s), video
+    except WeightsError:
+        raise
     except Exception as error:  # decoders may raise anything on a damaged file; other items go on
         raise_if_machine_fault(error, str(item.place))
         failed = failed_record(error, wanted.size)

@@ -13,7 +13,8 @@ from typing import TYPE_CHECKING, Any
 import torch
 from torch.nn import functional
 
-from ..errors import VidmemError
+from .._weights.loading import WeightsError, naming_bad_weights, replacement_hint
+from .._weights.pinned import DEFAULT
 
 if TYPE_CHECKING:
     import onnx
@@ -107,15 +108,13 @@ def operands(node: onnx.NodeProto, made_by: dict[str, onnx.NodeProto]) -> list[s
 def read_graph(path: Path | str) -> onnx.GraphProto:
     """Graph of an ONNX file whose operators are all known."""
     import onnx
-    from google.protobuf.message import DecodeError
 
-    try:
+    hint = replacement_hint(DEFAULT)
+    with naming_bad_weights(path, "SSCD as an ONNX network", hint):
         graph = onnx.load(str(path)).graph
-    except DecodeError as error:
-        raise VidmemError("an ONNX network", str(error), str(path), "delete it and run again") from error
     unknown = sorted({node.op_type for node in graph.node} - set(OPERATORS))
     if unknown or not graph.node:
-        raise VidmemError(f"operators among {sorted(OPERATORS)}", unknown or "none", str(path), "use the weights of SSCD")
+        raise WeightsError(f"operators among {sorted(OPERATORS)}", unknown or "none", str(path), hint)
     return graph
 
 

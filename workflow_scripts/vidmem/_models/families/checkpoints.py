@@ -20,6 +20,7 @@ import torch
 from ..._base.hashes import check_hash
 from ..._base.logs import LOGGER
 from ..._base.machine.faults import raise_if_machine_fault
+from ..._weights.loading import naming_bad_weights
 from ...errors import VidmemError
 
 
@@ -79,7 +80,8 @@ def read_checkpoint(path: Path, sha256: str) -> Weights:
     if path.suffix == ".safetensors":
         from safetensors.torch import load_file
 
-        return load_file(path)
+        with naming_bad_weights(path, "a checkpoint as safetensors", "download it again, and state its new sha256"):
+            return load_file(path)
     try:
         with torch.serialization.safe_globals(TRAINERS):
             held = torch.load(path, map_location="cpu", weights_only=True, mmap=zipfile.is_zipfile(path))

@@ -16,6 +16,7 @@ from typing import NamedTuple
 
 import numpy as np
 
+from ..._base.machine.faults import raise_if_machine_fault
 from ..._base.pickle_parser import Budget, Call, Parser
 from ...errors import VidmemError
 
@@ -61,6 +62,7 @@ def read_tensors(path: Path) -> dict[str, np.ndarray]:
                 if tensor.storage_type == "torch.FloatStorage"
             }
     except _DAMAGE as error:
+        raise_if_machine_fault(error, str(path))
         raise VidmemError("tensors as torch saves them", error, str(path), "name sscd_disc_mixup.torchscript.pt") from error
 
 
