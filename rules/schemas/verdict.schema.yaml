@@ -33,6 +33,12 @@ properties:
                  generated_sha256, model]
       properties:
         prompts: {type: array, items: {type: string}, description: "Ids of all prompts, sorted."}
+        prompt_choice:
+          description: Present if the prompts are captions of the corpus, or a part of a file. Verdicts up to 0.6.0 lack it.
+          type: object
+          additionalProperties: false
+          required: [rank]
+          properties: {rank: {type: string, description: "The model's prompts.rank, or file."}}
         replayed:
           description: Ids of the prompts that the rate by score counts, by kind of memorization.
           type: object

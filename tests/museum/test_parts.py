@@ -38,6 +38,7 @@ def test_it_goes_on_with_its_samples_and_passes_the_gate(folder, run):
     assert pd.read_csv(results / "gate.csv")["passes"].all()
     before, now = (vidmem.load_results(path).verdict["models"]["modelscope"] for path in (released, results))
     assert (now["prompts"], now["samples_sha256"]) == (before["prompts"], before["samples_sha256"])
+    assert now["prompt_choice"] == {"rank": "curated"}
     assert "search" not in now["motion"]["definition"]
     tables = (pd.read_parquet(path / "scores/generated-modelscope.parquet") for path in (released, results))
     before, now = (table.set_index(["metric", "clip_id"]).loc[["gsscd", "ofs_k_unfiltered"]] for table in tables)

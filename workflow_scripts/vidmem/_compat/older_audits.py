@@ -92,7 +92,7 @@ def _held_out(model: Mapping[str, Any], with_leaks: bool) -> dict[str, int]:
 def _open(found: Mapping[str, Any]) -> Mapping[str, Any]:
     """A verdict of one kind whose threshold may differ if it was calibrated."""
     calibrated = found["definition"].keys() & {"false_positive_rate", "uncalibrated"}
-    return _leaving(found, CALIBRATED) if calibrated else found
+    return leaving(found, CALIBRATED) if calibrated else found
 
 
 def _of_any_corpus(verdict: Mapping[str, Any]) -> dict[str, Any]:
@@ -231,11 +231,15 @@ def _version(verdict: Mapping[str, Any]) -> str | None:
     return "0.5.0" if stated == "0.4.0" and any(map(_knows_margins, verdict["models"].values())) else stated
 
 
+def version_numbers(verdict: Mapping[str, Any]) -> tuple[int, ...]:
+    """The version that wrote a verdict, such as (0, 6, 0); () if it states none."""
+    return tuple(map(int, re.findall(r"\d+", _version(verdict) or "")[:3]))
+
+
 def _was_unknown(mark: str, side: str, verdict: Mapping[str, Any]) -> bool:
     """Whether a verdict that names its conventions lacks one because its version did not know it."""
-    version = tuple(map(int, re.findall(r"\d+", _version(verdict) or "")[:3]))
     stated = any(mark in model.get("read_as", {}).get(side, ()) for model in verdict["models"].values())
-    return mark in UNKNOWN_UNTIL and version <= UNKNOWN_UNTIL[mark] and not stated
+    return mark in UNKNOWN_UNTIL and version_numbers(verdict) <= UNKNOWN_UNTIL[mark] and not stated
 
 
 def _has_motion(model: Mapping[str, Any]) -> bool:
@@ -270,25 +274,29 @@ def with_other_motion(now: Mapping[str, Any], before: Mapping[str, Any]) -> Mapp
     """The older of two verdicts with leave to differ in these settings. The gate names those that do."""
     new, models = next(iter(now["models"].values())), dict(before["models"])  # all models of an audit have the same settings
     for name, old in models.items():
-        if _value(new["motion"], "metric") == "cofs" != _value(old["motion"], "metric"):
-            old = old | {"motion": _leaving(old["motion"], ["metric"])}
-        if (_value(old["motion"], "metric"), _value(new["motion"], "metric")) == ("ofs_k", "cofs"):
+        if setting_of(new["motion"], "metric") == "cofs" != setting_of(old["motion"], "metric"):
+            old = old | {"motion": leaving(old["motion"], ["metric"])}
+        if (setting_of(old["motion"], "metric"), setting_of(new["motion"], "metric")) == ("ofs_k", "cofs"):
             # configs/video-dit.yaml made this change, and at once went from the paper's thresholds to calibrated ones.
-            calibrated = [kind for kind in ("content", "motion") if _value(new[kind], "false_positive_rate")]
-            old = old | {kind: _leaving(old[kind], ["threshold"]) for kind in calibrated}
-        for kind, changes in PAPER.items() if "ofs_k" in [_value(own["motion"], "metric") for own in (old, new)] else ():
-            keys = [key for key, values in changes.items() if (_value(old[kind], key), _value(new[kind], key)) == values]
-            old = old | {kind: _leaving(old[kind], keys)}
+            calibrated = [kind for kind in ("content", "motion") if setting_of(new[kind], "false_positive_rate")]
+            old = old | {kind: leaving(old[kind], ["threshold"]) for kind in calibrated}
+        for kind, changes in PAPER.items() if "ofs_k" in [setting_of(own["motion"], "metric") for own in (old, new)] else ():
+            keys = [
+                key for key, values in changes.items() if (setting_of(old[kind], key), setting_of(new[kind], key)) == values
+            ]
+            old = old | {kind: leaving(old[kind], keys)}
         models[name] = old
     return {**before, "models": models}
 
 
-def _value(found: Mapping[str, Any], key: str) -> Any:
+def setting_of(found: Mapping[str, Any], key: str) -> Any:
+    """A setting of a verdict of one kind, such as 'filter.affine'; None if its definition lacks it."""
     section, _, name = key.rpartition(".")
     return (found["definition"].get(section, {}) if section else found["definition"]).get(name)
 
 
-def _leaving(found: Mapping[str, Any], keys: list[str]) -> dict[str, Any]:
+def leaving(found: Mapping[str, Any], keys: list[str]) -> dict[str, Any]:
+    """A verdict of one kind in which some settings may differ. The gate names those that do."""
     return {**found, "defaults": [*found.get("defaults", ()), *keys]}
 
 
@@ -311,7 +319,7 @@ def _knows_versions(model: Mapping[str, Any]) -> bool:
 def has_other_motion_scale(one: Mapping[str, Any], other: Mapping[str, Any]) -> bool:
     """Whether only one of two models has the lower scores by COFS that margins give, so that no threshold fits both."""
     is_large = (one["training"] or {}).get("n_compared", 0) >= MOTION_MARGINS_FROM
-    return is_large and _value(one["motion"], "metric") == "cofs" and _knows_margins(one) != _knows_margins(other)
+    return is_large and setting_of(one["motion"], "metric") == "cofs" and _knows_margins(one) != _knows_margins(other)
 
 
 def rule_note(now: Mapping[str, Any], before: Mapping[str, Any]) -> str:

@@ -13,7 +13,7 @@ from .. import __version__
 from .._base.code_location import code_commit
 from .._base.identity import hash_text
 from .._compat.formats import KNOWN
-from .._config.audit import CALIBRATED
+from .._config.audit import CALIBRATED, is_prompted
 from .._config.schema import read_yaml
 from .._datasets.trainers.sample_names import names_setting
 from .._decide.results import Results
@@ -85,6 +85,7 @@ def models_of(run: Results) -> dict[str, dict]:
         add_reading(model, run, name)
         model["motion"] |= recall_keys(run, model)
         model |= names_part(run, name, model) | _wrong_samples_key(run, name) | levels_key(run, name)
+        model |= _prompt_choice_key(run.settings["models"][name])
         add_checkpoints(model, run, name)
         model |= possible_steps_key(results.clips, names_setting(run.settings), model)
         if n_decisions:
@@ -107,6 +108,16 @@ def _named_clips(run: Results, corpus: str) -> pd.DataFrame:
 def shared_key(several: int, matching: int) -> dict[str, Any]:
     """How many samples match several training items at once, where most matching samples do; else {}."""
     return {"shared": {"n": several, "of": matching}} if 2 * several > matching else {}
+
+
+def _prompt_choice_key(settings: dict[str, Any]) -> dict[str, Any]:
+    """`prompt_choice`: the order by which vidmem chose a model's prompts; {} if it chose none."""
+    if settings["kind"] != "diffusers" or not is_prompted(settings):
+        return {}
+    prompts = settings["prompts"]
+    if prompts["file"] and not prompts["limit"]:
+        return {}
+    return {"prompt_choice": {"rank": "file" if prompts["file"] else prompts["rank"]}}
 
 
 def _why_wrong(run: Results, name: str) -> str:

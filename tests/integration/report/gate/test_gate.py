@@ -412,5 +412,8 @@ def test_a_verdict_by_cofs_is_compared_with_one_by_wofs_and_the_gate_says_so():
 def test_a_verdict_by_the_papers_equations_is_compared_with_one_of_the_released_preset(root, schema):
     now = complete_config(config_in(root, "configs/paper-video.yaml"), schema)
     before = complete_config(json.loads((root / "tests/museum/configs/b8fa1d5/paper-video.json").read_text()), schema)
-    told = notes(*(defined(content=own["content"], motion=own["motion"]) for own in (now, before)))
-    assert told == ["measured in another way: threshold", "measured in another way: cosine, filter, views"]
+    now["motion"]["search"] = "pairs"
+    now, before = (defined(content=own["content"], motion=own["motion"]) for own in (now, before))
+    now["provenance"]["vidmem"] = "0.7.0"
+    told = [note.partition(";")[0] for note in notes(now, before)]
+    assert told == ["measured in another way: threshold", "measured in another way: cosine, filter, search, views"]

@@ -18,12 +18,16 @@ from ..._compat.older_audits import (
     with_other_thresholds,
     with_other_weights,
 )
+from ..._compat.older_protocol import with_other_protocol
 from ..._metrics.registry import KINDS, REGIONS
 from ...errors import VidmemError
 from ..phrases import part_of, searched_share, things
 from .limits import why_incomplete
 from .rows import NAMED
 from .same_corpus import check_corpus
+
+IMPLIED: dict[str, Any] = {"filter.per_frame": False, "search": "corpus"}
+"""Settings that a definition leaves out if they have these values."""
 
 
 def paired_models(now: Mapping[str, Any], before: Mapping[str, Any]) -> dict[str, str]:
@@ -74,6 +78,7 @@ def as_compared(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Mapp
     models = [(now["models"][mine], before["models"][theirs]) for mine, theirs in paired_models(now, before).items()]
     corpus = "" if "of_any_corpus" in before else check_corpus(now, before, models)
     notes = [read, lost, excluded, covered, corpus, weights, first_pass_note(now, before), version_note(now, before), sources]
+    before = with_other_protocol(now, before, paired_models(now, before))
     return with_other_motion(now, with_other_thresholds(before)), notes
 
 
@@ -92,7 +97,7 @@ def _settings(definition: Mapping[str, Any], start: str = "") -> dict[str, Any]:
 
 def unlike_settings(one: Mapping[str, Any], other: Mapping[str, Any], kind: str) -> str:
     """The settings in which two definitions differ because one audit is of an earlier version."""
-    mine, theirs = (_settings(model[kind]["definition"]) for model in (one, other))
+    mine, theirs = (IMPLIED | _settings(model[kind]["definition"]) for model in (one, other))
     names = {key for key in (*mine.keys() ^ theirs.keys(), *_defaults(one, other, kind)) if mine.get(key) != theirs.get(key)}
     if "wofs_k" not in (mine.get("metric"), theirs.get("metric")):
         names = {name for name in names if not name.startswith("background.")}  # no other metric has one
@@ -123,7 +128,7 @@ def _part_in_words(part: Mapping[str, Any] | None) -> str:
 def _check_definitions(name: str, now: Mapping[str, Any], before: Mapping[str, Any]) -> None:
     """Check that both audits call the same thing memorised, by all settings that both versions had."""
     for kind in shared_kinds(now, before):
-        mine, theirs = (_settings(model[kind]["definition"]) for model in (now, before))
+        mine, theirs = (IMPLIED | _settings(model[kind]["definition"]) for model in (now, before))
         for key in sorted(mine.keys() & theirs.keys()):
             values = [mine[key], theirs[key]]
             if values[0] != values[1] and key not in _defaults(now, before, kind):
@@ -152,7 +157,7 @@ def _check_prompts(name: str, now: Mapping[str, Any], before: Mapping[str, Any],
     known = names_prompts(now, before)
     mine, theirs = (set(model["prompts"] if known else map(str, range(model["n_prompts"]))) for model in (now, before))
     common, most = mine & theirs, max(len(mine), len(theirs))
-    if (common and len(common) / most >= share) or ("read_otherwise" in before and not known):
+    if (common and len(common) / most >= share) or ("read_otherwise" in before and not known) or "other_prompts" in before:
         return
     named = {"new only": sorted(mine - theirs), "old only": sorted(theirs - mine)}
     some = [f"{side}: {on_one_line(', '.join(ids[:NAMED]))}" for side, ids in named.items() if ids and known]

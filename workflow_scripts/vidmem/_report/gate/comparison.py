@@ -19,6 +19,7 @@ from ..._compat.older_audits import (
     why_judged_otherwise,
     why_unverified,
 )
+from ..._compat.older_protocol import cells_for_other_prompts, is_released_model
 from ..._decide.answers import REPLAYS, difference_interval
 from ..._decide.evidence import Copies
 from ..._metrics.registry import REGIONS
@@ -66,7 +67,7 @@ def compare_verdicts(
 
     Yields:
         A row of COLUMNS for each model and kind; see check_comparable for errors. A model that only one verdict has
-        gets one row, which fails if the new verdict lacks it.
+        gets one row, which fails if the new verdict lacks it, unless vidmem has retired it.
     """
     check_comparable(now, before, section["common"])
     before, differences = as_compared(now, before)
@@ -78,15 +79,19 @@ def compare_verdicts(
         excused: dict[str, Any] = {"passes": True} if is_only_judged_otherwise(one, other) else {}
         for kind in shared_kinds(one, other):
             cells = _compared(one, other, kind, section, level, now["answer"]["margin"]) | excused
+            if kind == "motion" and "other_motion" in other:
+                cells |= _by_other_motion(cells, one, other)
             unverified = why_unverified(one, other) if kind == "content" else ""
-            note = "; ".join(filter(None, (cells["note"], named, *differences, unverified, judged)))
+            note = "; ".join(filter(None, (cells["note"], other.get("other_prompts"), named, *differences, unverified, judged)))
             yield gate_row(mine, one, kind=kind, rule="against", **cells | {"note": note})
         if cells := _new_copies(one, other, section.get("new_copies", 0)):
+            cells |= cells_for_other_prompts(cells, one, other)
             cells |= {"note": "; ".join(filter(None, (cells["note"], judged)))}
             cells |= {} if "untested" in one["content"]["verified"] else excused
             yield gate_row(mine, one, kind="content", rule="new_copies", **cells)
         if "new_sources" in section:
             cells = _new_sources(one, other, section["new_sources"]) | excused
+            cells |= cells_for_other_prompts(cells, one, other)
             cells |= {"note": "; ".join(filter(None, (cells["note"], judged)))}
             yield gate_row(mine, one, kind="content", rule="new_sources", **cells)
         if (REGIONS in one) != (REGIONS in other):
@@ -94,7 +99,17 @@ def compare_verdicts(
     for name in [name for name in now["models"] if name not in pairs]:
         yield gate_row(name, now["models"][name], rule="against", passes=True, note="new, compared with nothing")
     for name in [name for name in before["models"] if name not in pairs.values()]:
-        yield gate_row(name, before["models"][name], rule="against", passes=False, note="is not in the new verdict")
+        gone = before["models"][name]
+        note = gone.get("retired", "is not in the new verdict")
+        yield gate_row(name, gone, rule="against", passes="retired" in gone, note=note)
+
+
+def _by_other_motion(cells: Mapping[str, Any], now: Model, before: Model) -> dict[str, Any]:
+    """The cells that change in a row on motion if vidmem now scores it otherwise. Another model still fails by a rise."""
+    is_unchanged = not cells["passes"] and is_released_model(now, before)
+    is_undefined = None in (now["motion"]["share"], before["motion"]["share"])  # one of the filters may leave no score
+    notes = (cells["note"], before["other_motion"], "the model is unchanged, so it passes" if is_unchanged else "")
+    return {"passes": cells["passes"] or is_unchanged or is_undefined, "note": "; ".join(filter(None, notes))}
 
 
 def _compared(
@@ -112,6 +127,8 @@ def _compared(
         return {"passes": True, "note": f"{NOT_DEFINED} in the older verdict"}
     if missing[kind]:
         return {"passes": False, "note": NOT_DEFINED}
+    if "other_prompts" in other and one["prompted"] and {*one["prompts"]}.isdisjoint(other["prompts"] or ()):
+        return {"passes": True, "note": "not checked: no prompt is known to be in both audits, so audit the older model again"}
     if kind == "content":
         one, other = _without_templates(one, other)
     if kind != "motion" or not has_other_motion_scale(one, other):
@@ -126,6 +143,7 @@ def _compared(
     told = _too_few(one, cells, bool(holds)) if unsure else ""
     if kind == "content" and _is_narrow(one) and "verified" in other["content"]:
         holds, told = _more_copies(one, other, section["margin"], level)
+        holds = holds and not ("other_prompts" in other and is_released_model(one, other))  # it counts all prompts
     elif blind := _why_blind(one, other, kind, notable):
         holds, told = True, blind
     note = "; ".join(filter(None, (told, cells["note"], unlike_settings(one, other, kind))))
