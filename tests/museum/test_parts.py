@@ -9,7 +9,7 @@ import vidmem
 from museum.make import MUSEUM, releases_in, unpack
 from museum.test_audits import CALL, LONG, planned
 
-KEPT = LONG | {"read_videos", "read_samples", "flow_videos", "cluster_corpus", "curate_prompts"}
+KEPT = LONG | {"read_videos", "read_samples", "flow_videos", "cluster_corpus"}
 
 
 @pytest.fixture(params=releases_in("parts"))
