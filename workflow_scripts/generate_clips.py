@@ -12,6 +12,7 @@ def generate_clips(inputs, params, models: dict, corpora: dict, model: str, shar
 
     from vidmem._base.hashes import hash_frames
     from vidmem._base.identity import hash_text
+    from vidmem._base.step_times import times_file
     from vidmem._base.store import load_table
     from vidmem._compat.wrong_models import mark_of
     from vidmem._datasets.clip_frames import Frames
@@ -39,7 +40,7 @@ def generate_clips(inputs, params, models: dict, corpora: dict, model: str, shar
     provenance = {**spec, "model_files": hash_text(model_file)[:16], "device": device.kind, "gpu": device.gpu, "run_seed": seed}
     about = ClipSet(f"generated-{model}", model, spec["size"], spec["fps"], seed, provenance | mark_of(spec))
     files = ClipSetFiles(Path(output.frames), Path(output.clips), Path(output.guidance))
-    generate_clip_set(files, adapter, requests, recipe, table, about)
+    generate_clip_set(files, adapter, requests, recipe, table, about, times_file(files.guidance))
 
 
 if "snakemake" in globals():

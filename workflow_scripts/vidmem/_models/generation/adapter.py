@@ -17,6 +17,7 @@ from ..._base.logs import LOGGER
 from ..._base.machine.faults import PAUSES_S, is_out_of_memory, raise_if_machine_fault
 from ..._base.machine.number_formats import check_precision
 from ..._base.seeding import seed_of, torch_stream
+from ..._base.step_times import StepTimes
 from ..._video.frames import fit_frames
 from ..._video.resizing import has_aspect_of
 from ...errors import VidmemError
@@ -33,6 +34,7 @@ from .memory import check_decoder, free_memory
 from .output import as_frames, flagged, nothing_to_see
 from .own_streams import own_streams
 from .readings import AttentionQuantities
+from .step_clock import StepClock
 
 if TYPE_CHECKING:
     from diffusers import DiffusionPipeline
@@ -71,6 +73,7 @@ class Sample:
         status: 'ok' or 'failed'.
         reason: why the request failed. If it did not: how much of the prompt the tokenizers cut off, '' for nothing.
         guidance: a dictionary for each step, quantity -> float [frames]; empty if none was recorded.
+        times: how long these steps took; None if they were not timed.
     """
 
     request: Request
@@ -78,6 +81,7 @@ class Sample:
     status: str = "ok"
     reason: str = ""
     guidance: list[dict[str, np.ndarray]] = field(default_factory=list)
+    times: StepTimes | None = field(default=None, compare=False)
 
 
 BatchCall = Callable[[list[Request]], list[Sample]]
@@ -208,15 +212,18 @@ class PipelineAdapter:
         reader = self._reader(requests)
         scheduler = getattr(self.pipeline, "scheduler", None)
         reduce = guidance_magnitudes if reader is None else AttentionQuantities(scheduler=scheduler)
-        recorder = GuidanceRecorder(find_denoisers(self.pipeline), len(requests), reduce, attention=reader)
+        denoisers = find_denoisers(self.pipeline)
+        clock = StepClock(denoisers)
+        recorder = GuidanceRecorder(denoisers, len(requests), reduce, clock.lap, attention=reader)
         arguments = self.arguments(requests)
-        with recorder, torch.inference_mode(), own_streams(self.pipeline, arguments["generator"]):
+        with clock, recorder, torch.inference_mode(), own_streams(self.pipeline, arguments["generator"]):
             output = self.pipeline(**arguments)
         if isinstance(reduce, AttentionQuantities):
             reduce.finish(recorder.steps)
         videos, censored = as_frames(output), flagged(output) or [False] * len(requests)
         self._check_shape(videos.shape)
         self._check_recorded(len(recorder.steps))
+        times = clock.times(len(requests), self.device)
         samples = []
         for index, (request, video) in enumerate(zip(requests, videos[:, self.spec.drop_frames :], strict=True)):
             guidance = [{name: value[index].cpu().numpy() for name, value in step.items()} for step in recorder.steps]
@@ -225,7 +232,7 @@ class PipelineAdapter:
             else:
                 pixels = np.round(np.clip(video, 0, 1) * 255).astype(np.uint8)
                 cut = cut_prompt(self.pipeline, self.spec, request.prompt)
-                samples.append(Sample(request, pixels, reason=cut, guidance=guidance))
+                samples.append(Sample(request, pixels, reason=cut, guidance=guidance, times=times))
         return samples
 
     def _check_shape(self, shape: tuple[int, ...]) -> None:

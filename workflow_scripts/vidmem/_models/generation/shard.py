@@ -17,6 +17,7 @@ from ..._base.hashes import hash_frames
 from ..._base.identity import hash_text, shard_of
 from ..._base.logs import LOGGER, progress
 from ..._base.seeding import seed_of
+from ..._base.step_times import StepTimes, save_times
 from ..._base.store import ArrayWriter, load_array, save_array, save_json, save_table
 from ..._datasets.at_model_size import UNSHRUNK, leading_frames, sources_at
 from ..._datasets.clip_frames import Frames, sets_of
@@ -160,10 +161,14 @@ def _save_part(path: Path, sample: Sample) -> None:
     except (FileNotFoundError, FileExistsError):  # another shard removed the empty folder just as it was made
         save_array(path.with_suffix(".npy"), sample.frames)
     guidance = [{name: np.asarray(value, np.float64).tolist() for name, value in step.items()} for step in sample.guidance]
-    save_json(path, {"guidance": guidance, "reason": sample.reason, "sha256": _digest([guidance, sample.reason])})
+    record = {"guidance": guidance, "reason": sample.reason, "times": sample.times}
+    save_json(path, record | {"sha256": _digest(record)})
 
 
-def _digest(told: list) -> str:
+def _digest(record: Mapping[str, Any]) -> str:
+    told = [record["guidance"], record["reason"]]
+    if "times" in record:  # releases up to 0.6.0 kept none
+        told.append(record["times"])
     return hash_text(json.dumps(told, sort_keys=True))
 
 
@@ -174,7 +179,7 @@ def _is_whole(path: Path) -> bool:
     try:
         load_array(path.with_suffix(".npy"))
         record = json.loads(path.read_text(encoding="utf-8"))
-        found = _digest([record["guidance"], record["reason"]])
+        found = _digest(record)
         if record["sha256"] != found:
             raise VidmemError(f"guidance of SHA-256 {record['sha256']}", found, str(path))
     except (VidmemError, FileNotFoundError, ValueError, KeyError, TypeError) as error:
@@ -186,7 +191,8 @@ def _is_whole(path: Path) -> bool:
 def _load_part(path: Path, request: Request) -> Sample:
     record = json.loads(path.read_text(encoding="utf-8"))
     steps = [{name: np.asarray(value) for name, value in step.items()} for step in record["guidance"]]
-    return Sample(request, np.array(load_array(path.with_suffix(".npy"))), reason=record["reason"], guidance=steps)
+    times = StepTimes(*record["times"]) if record.get("times") else None
+    return Sample(request, np.array(load_array(path.with_suffix(".npy"))), reason=record["reason"], guidance=steps, times=times)
 
 
 @dataclass(frozen=True)
@@ -217,21 +223,29 @@ class ClipSetFiles(NamedTuple):
 
 
 def generate_clip_set(
-    files: ClipSetFiles, adapter: PipelineAdapter, requests: list[Request], recipe: str, prompts: pd.DataFrame, about: ClipSet
+    files: ClipSetFiles,
+    adapter: PipelineAdapter,
+    requests: list[Request],
+    recipe: str,
+    prompts: pd.DataFrame,
+    about: ClipSet,
+    times: Path | None = None,
 ) -> None:
     """Generate a shard and write it. Until it is written, its finished samples lie in a folder `parts` beside it.
 
     Args:
         files: where the shard is written.
         adapter, requests, recipe: see generate_resumable.
-        prompts, about: see save_clip_set.
+        prompts, about, times: see save_clip_set.
     """
     parts = files.frames.parent / "parts"
-    save_clip_set(files, generate_resumable(adapter, requests, parts, recipe), prompts, about)
+    save_clip_set(files, generate_resumable(adapter, requests, parts, recipe), prompts, about, times)
     drop_parts(parts, recipe, requests)
 
 
-def save_clip_set(files: ClipSetFiles, samples: Iterable[Sample], prompts: pd.DataFrame, about: ClipSet) -> None:
+def save_clip_set(
+    files: ClipSetFiles, samples: Iterable[Sample], prompts: pd.DataFrame, about: ClipSet, times: Path | None = None
+) -> None:
     """Write a shard of generated clips one by one: frames, recorded guidance, and the clip table.
 
     Args:
@@ -239,7 +253,9 @@ def save_clip_set(files: ClipSetFiles, samples: Iterable[Sample], prompts: pd.Da
         samples: outcomes of the requests.
         prompts: the prompts of the requests. A prompt whose status is not ok gets a row, too, so that rates count it.
         about: what all clips of the set share.
+        times: where the times of the denoising steps are written; None for nowhere.
     """
+    timed = {}
     by_id = {row.prompt_id: row for row in prompts.itertuples()}
     rows, guidance = unused_rows(prompts, about), []
     with ArrayWriter(files.frames, (*about.size, 3), "uint8") as writer:
@@ -247,6 +263,10 @@ def save_clip_set(files: ClipSetFiles, samples: Iterable[Sample], prompts: pd.Da
             first = writer.append(sample.frames)
             guidance += guidance_rows(sample)
             rows.append(sample_row(sample, by_id[sample.request.prompt_id], first, about))
+            if sample.times is not None:
+                timed[clip_id_of(sample.request)] = sample.times
+    if times is not None:  # before the tables, so that no finished shard has the times of an earlier generation
+        save_times(times, timed)
     save_guidance(files.guidance, guidance)
     save_table(files.clips, clip_table(rows))
 

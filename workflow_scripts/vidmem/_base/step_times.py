@@ -1,0 +1,53 @@
+"""The measured times of a generation, and where a run keeps them.
+
+Times differ between equal runs, so they lie among the benchmarks, apart from the samples. No rule declares their files:
+a run that lacks them must not generate its samples again.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from pathlib import Path
+from typing import NamedTuple
+
+import pandas as pd
+
+from .store import load_tables, save_table
+
+_COLUMNS = ["clip_id", "step", "seconds", "device"]
+
+
+class StepTimes(NamedTuple):
+    """How long the denoising of one sample took.
+
+    Attributes:
+        seconds: for each guidance pass, the wall time from the start of denoising to its end, divided by the batch size.
+        device: the hardware, such as 'NVIDIA A100-SXM4-80GB' or 'CPU, 4 threads'.
+    """
+
+    seconds: list[float]
+    device: str
+
+
+def times_file(guidance: Path | str) -> Path:
+    """The file with the times that belong to a shard's guidance table.
+
+    >>> times_file("results/a/data/generated-b/0.guidance.parquet").as_posix()
+    'results/a/benchmarks/generate_clips/b.0.steps.parquet'
+    """
+    folder = Path(guidance).parent
+    model = folder.name.removeprefix("generated-")
+    shard = Path(guidance).name.partition(".")[0]
+    return folder.parent.parent / "benchmarks" / "generate_clips" / f"{model}.{shard}.steps.parquet"
+
+
+def save_times(path: Path, times: Mapping[str, StepTimes]) -> None:
+    """Save the times of a shard's samples, given by clip id. Steps are numbered as in the guidance table."""
+    rows = [(clip_id, step, seconds, own.device) for clip_id, own in times.items() for step, seconds in enumerate(own.seconds)]
+    save_table(path, pd.DataFrame(rows, columns=_COLUMNS))
+
+
+def load_times(guidance_files: Iterable[Path | str]) -> pd.DataFrame:
+    """The times of those shards that have some: clip_id, step, seconds, device."""
+    paths = [path for path in map(times_file, guidance_files) if path.exists()]
+    return load_tables(paths) if paths else pd.DataFrame(columns=_COLUMNS)
