@@ -13,7 +13,7 @@ from vidmem._detection.adjustment import AdjustmentPlan
 from vidmem._detection.detectors import Detector, save_detectors
 from vidmem._detection.guard import Guard, samples_of
 from vidmem._models.generation.detector_records import STABILITY_WEIGHT, STABLE_FROM
-from vidmem._models.generation.guidance import guidance_magnitudes, with_settings
+from vidmem._models.generation.guidance import GuidanceRecorder, guidance_magnitudes, with_settings
 from vidmem.errors import VidmemError
 
 CALL = {"num_frames": 3, "height": 32, "width": 32, "num_inference_steps": 3, "output_type": "np"}
@@ -40,6 +40,15 @@ def test_flagging_changes_nothing_and_costs_no_call(adapter):
     assert found.flagged.tolist() == [True, True]
     assert np.array_equal(np.asarray(found.output.frames), np.asarray(plain.frames))
     assert guard_of(adapter, 1e9)(prompt=prompts, **CALL).flagged.tolist() == [False, False]
+
+
+@pytest.mark.parametrize("kind", ["content", "motion"])
+@pytest.mark.parametrize(("over_frames", "reduce"), [("mean", np.mean), ("max", np.max)])
+def test_frames_are_reduced_as_the_detector_says(adapter, kind, over_frames, reduce):
+    guarded = Guard(adapter.pipeline, Detector("m", kind, np.zeros(100), 0.9, over_frames=over_frames), action="check")
+    with GuidanceRecorder(adapter.denoiser, 1) as recorder:
+        found = guarded(prompt="a red ball", generator=torch.Generator().manual_seed(0), **CALL)
+    assert found.scores == pytest.approx(reduce(recorder.steps[0][kind].numpy(), axis=1))
 
 
 def test_stopping_costs_one_step_and_mixed_batches_are_finished(adapter):

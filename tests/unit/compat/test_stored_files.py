@@ -93,6 +93,7 @@ def test_detectors_are_opened(files):
     assert len(found.made_for["times"]) == (1 if first else 2)
     assert "time" not in found.made_for
     assert len(load_detector(files / "detection/text.json", "motion").negatives) == 7
+    assert load_detector(files / "detection/text.json", "content").over_frames == "mean"
 
 
 def test_a_detector_made_by_hand_may_state_one_time():

@@ -20,7 +20,7 @@ from ..errors import VidmemError
 if TYPE_CHECKING:
     import pandas as pd
 
-KNOWN = {"verdict": 2, "detectors": 2, "thresholds": 2, "matches": 2, "scores": 2}
+KNOWN = {"verdict": 2, "detectors": 3, "thresholds": 2, "matches": 2, "scores": 2}
 """Kind of stored file -> number of its latest layout, which this state writes. It reads the earlier ones, too."""
 
 
@@ -122,6 +122,11 @@ def read_columns(path: Path | str, content: bytes, columns: Iterable[str] | None
             table[name] = table[former].replace({past: today for today, past in words.items()})
     table = table.assign(**{name: value for name, value in WHOLE.items() if name not in table})
     return table if chosen is None else table[chosen]
+
+
+def current_detector(entry: Mapping[str, Any]) -> dict[str, Any]:
+    """An entry of a detector file. Up to format 2, every detector took the mean over frames, and did not say so."""
+    return {"over_frames": "mean", **entry}
 
 
 def current_settings(made_for: Mapping[str, Any]) -> dict:

@@ -69,24 +69,27 @@ def earlier_parameters(rule: str, stated: Mapping[str, Any]) -> Parameters | Non
     return told | {"code": CODE[rule]} if rule in CODE else told
 
 
-VALID_RECIPES = {"fit_detectors": (3, 2)}
-"""Rule -> its recipe of today, and a recipe of later releases than c2f3d33 whose results still hold.
+VALID_RECIPES = {"fit_detectors": (4, 3, 2)}
+"""Rule -> its recipe of today, and then the recipes of later releases than c2f3d33 whose results still hold.
 
-A file of detectors without `joint` keeps its default and its numbers. Fitting it again would also repeat the mitigations.
+A file of detectors keeps its default and its numbers, even if it lacks `joint` or takes the mean over frames throughout.
+Fitting it again would also repeat the mitigations.
 """
 
 
-def with_valid_recipe(rule: str, stated: Mapping[str, Any]) -> Parameters | None:
-    """Parameters of a job with the former recipe of VALID_RECIPES; None if the rule has none.
+def with_valid_recipes(rule: str, stated: Mapping[str, Any]) -> list[Parameters]:
+    """Parameters of a job with each former recipe of VALID_RECIPES.
 
-    >>> [with_valid_recipe("fit_detectors", {"code": code}) for code in (3, "3+plugin", 4)]
-    [{'code': 2}, {'code': '2+plugin'}, None]
+    >>> [with_valid_recipes("fit_detectors", {"code": code}) for code in (4, "4+plugin", 5)]
+    [[{'code': 3}, {'code': 2}], [{'code': '3+plugin'}, {'code': '2+plugin'}], []]
     """
     if rule not in VALID_RECIPES:
-        return None
-    today, former = VALID_RECIPES[rule]
+        return []
+    today, *valid = VALID_RECIPES[rule]
     recipe, _, plugins = str(stated["code"]).partition("+")
-    return {**stated, "code": f"{former}+{plugins}" if plugins else former} if recipe == str(today) else None
+    if recipe != str(today):
+        return []
+    return [{**stated, "code": f"{former}+{plugins}" if plugins else former} for former in valid]
 
 
 def without_added(value: Any) -> Any:

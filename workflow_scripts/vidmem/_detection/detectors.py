@@ -15,8 +15,8 @@ import numpy as np
 
 from .._base.statistics import negatives_needed, threshold_at
 from .._base.store import save_json
-from .._compat.formats import KNOWN, check_format, current_settings
-from .._models.generation.detector_records import DETECTORS
+from .._compat.formats import KNOWN, check_format, current_detector, current_settings
+from .._models.generation.detector_records import DETECTORS, check_over_frames
 from ..errors import VidmemError
 from .standard_scores import Scales, standard_scores
 
@@ -43,9 +43,12 @@ class Detector:
         draws: number of generations, each from other noise, whose mean is a score.
         scales: for a detector of standardized quantities, such as 'joint': quantity -> mean and standard deviation of the
             negatives. The quantities are averaged over the draws before they are combined.
+        over_frames: 'mean' or 'max': how the quantities of `negatives` were reduced over frames. The guard does the same.
+        mean_negatives: for 'max', the scores of the same prompts by the mean over frames, float [n]. A mitigation lowers the
+            mean, so it takes its target from these.
 
     Raises:
-        VidmemError: a detector of standardized quantities lacks the scale of one.
+        VidmemError: a detector of standardized quantities lacks the scale of one, or `over_frames` is unknown.
     """
 
     model: str
@@ -55,12 +58,15 @@ class Detector:
     made_for: dict = field(default_factory=dict)
     draws: int = 1
     scales: Scales = field(default_factory=dict)
+    over_frames: str = "mean"
+    mean_negatives: np.ndarray | None = None
 
     def __post_init__(self) -> None:
+        where = f"detector {self.quantity} of {self.model}"
+        check_over_frames(self.over_frames, where)
         object.__setattr__(self, "made_for", current_settings(self.made_for))
         record = DETECTORS.get(self.quantity)
         if record is not None and record.standardized and set(self.scales) != set(record.quantities):
-            where = f"detector {self.quantity} of {self.model}"
             raise VidmemError(f"scales of {list(record.quantities)}", sorted(self.scales), where, "an audit's file has them")
 
     @property
@@ -107,14 +113,23 @@ def guard_scores(name: str, values: pd.DataFrame, scales: Scales) -> pd.Series:
 
 def save_detectors(path: Path | str, detectors: Sequence[Detector]) -> None:
     """Save the detectors of one model as JSON. A model without guidance has an empty list."""
-    entries = {
-        one.quantity: {"negatives": sorted(map(float, one.negatives)), "auc": None if np.isnan(one.auc) else float(one.auc)}
-        | ({"scales": dict(one.scales)} if one.scales else {})
-        for one in detectors
-    }
+    entries = {one.quantity: _entry(one) for one in detectors}
     first = detectors[0] if detectors else Detector(Path(path).stem, "", np.zeros(0), float("nan"))
     about = {"format": FORMAT, "model": first.model, "draws": first.draws, "made_for": first.made_for, "step": 1}
     save_json(path, about | {"quantities": entries})
+
+
+def _entry(detector: Detector) -> dict[str, object]:
+    entry: dict[str, object] = {
+        "negatives": sorted(map(float, detector.negatives)),
+        "auc": None if np.isnan(detector.auc) else float(detector.auc),
+        "over_frames": detector.over_frames,
+    }
+    if detector.scales:
+        entry["scales"] = dict(detector.scales)
+    if detector.mean_negatives is not None:
+        entry["mean_negatives"] = sorted(map(float, detector.mean_negatives))
+    return entry
 
 
 def load_detector(path: Path | str, quantity: str | None = None) -> Detector:
@@ -131,11 +146,12 @@ def load_detector(path: Path | str, quantity: str | None = None) -> Detector:
     if quantity not in record["quantities"]:
         hint = "a model without guidance or without negatives has none; the audit's tables/not_done.csv has the reason"
         raise VidmemError(f"one of {sorted(record['quantities'])}", quantity, str(path), hint)
-    entry = record["quantities"][quantity]
+    entry = current_detector(record["quantities"][quantity])
     auc = float("nan") if entry["auc"] is None else entry["auc"]
     negatives = np.array(entry["negatives"], float)
     draws, scales = record.get("draws", 1), entry.get("scales", {})
-    return Detector(record["model"], quantity, negatives, auc, record["made_for"], draws, scales)
+    means = np.array(entry["mean_negatives"], float) if "mean_negatives" in entry else None
+    return Detector(record["model"], quantity, negatives, auc, record["made_for"], draws, scales, entry["over_frames"], means)
 
 
 def recorded_quantities(path: Path | str) -> list[str]:

@@ -22,6 +22,9 @@ from .._models.generation.detector_records import DETECTORS, DetectorRecord
 from .standard_scores import fit_scales, standard_scores
 
 RATE = 0.01
+NO_GUIDANCE = (
+    "no guidance pass was seen: distilled, guidance off or not from the first step, or an unknown layout (see the log)"
+)
 STEPS = {"1": 1, "first 10": 10, "all": None}
 COLUMNS = [
     "model", "detector", "steps", "generations", "truth", "data", "copies", "n_positive", "n_negative", "auc", "auc_low",
@@ -84,8 +87,18 @@ def metric_case(verdicts: pd.DataFrame) -> Case:
     return Case("metric", "any", "any", known["memorised"].astype(bool))
 
 
+def step_values(guidance: pd.DataFrame, over_frames: str) -> pd.Series:
+    """The 'mean' or 'max' over the frames of a guidance table, indexed by prompt_id, clip_id, step and quantity."""
+    return guidance.groupby(["prompt_id", "clip_id", "step", "quantity"])["value"].agg(over_frames)
+
+
+def sample_values(guidance: pd.DataFrame, over_frames: str) -> pd.Series:
+    """The mean of step_values over the steps, indexed by prompt_id, clip_id and quantity."""
+    return step_values(guidance, over_frames).groupby(["prompt_id", "clip_id", "quantity"]).mean()
+
+
 def prompt_magnitudes(guidance: pd.DataFrame, samples: pd.Series, steps: int | None, generations: int) -> pd.DataFrame:
-    """Recorded quantities of every prompt: means over frames, first steps and first samples.
+    """Recorded quantities of every prompt: reduced over frames, then averaged over the first steps and the first samples.
 
     Args:
         guidance: clip_id, prompt_id, step, frame, quantity, value.
@@ -94,15 +107,30 @@ def prompt_magnitudes(guidance: pd.DataFrame, samples: pd.Series, steps: int | N
         generations: number of first samples that count.
 
     Returns:
-        Table indexed by prompt id, with a column for every quantity that a detector reads. A missing quantity is NaN.
+        Table indexed by prompt id, with a column for every quantity that a detector reads, from its mean over frames.
+        If a detector takes the maximum, there is also a column `<quantity>_max`; see read_by. A missing quantity is NaN.
     """
     chosen = guidance[guidance["clip_id"].map(samples) < generations]
     chosen = chosen if steps is None else chosen[chosen["step"] < steps]
-    # The mean is taken over frames, then over steps, then over samples. So every step and every sample has equal weight,
-    # whatever its number of frames.
-    means = chosen.groupby(["prompt_id", "clip_id", "step", "quantity"])["value"].mean()
-    means = means.groupby(["prompt_id", "clip_id", "quantity"]).mean().groupby(["prompt_id", "quantity"]).mean().unstack()
-    return means.reindex(columns=list(dict.fromkeys(name for record in DETECTORS.values() for name in record.quantities)))
+    read = [name for record in DETECTORS.values() for name in record.quantities]
+    by_maximum = [name for record in DETECTORS.values() if record.over_frames == "max" for name in record.quantities]
+    maxima = _prompt_values(chosen[chosen["quantity"].isin(by_maximum)], by_maximum, "max")
+    return _prompt_values(chosen, read, "mean").join(maxima.add_suffix("_max"))
+
+
+def _prompt_values(guidance: pd.DataFrame, quantities: list[str], over_frames: str) -> pd.DataFrame:
+    values = sample_values(guidance, over_frames).groupby(["prompt_id", "quantity"]).mean().unstack()
+    return values.reindex(columns=list(dict.fromkeys(quantities)))
+
+
+def read_by(record: DetectorRecord, values: pd.DataFrame) -> pd.DataFrame:
+    """A table of prompt_magnitudes in which a detector's quantities are reduced over frames as its record says.
+
+    Programs for earlier releases may bring a table with a single column for each quantity, which is then read as it is.
+    """
+    if record.over_frames == "mean":
+        return values
+    return values.assign(**{name: values[f"{name}_max"] for name in record.quantities if f"{name}_max" in values})
 
 
 def combined_scores(features: pd.DataFrame, labels: pd.Series, groups: pd.Series, seed: int, folds: int = 5) -> pd.Series:
@@ -165,8 +193,9 @@ def of_negatives(values: pd.DataFrame, prompts: pd.DataFrame) -> pd.DataFrame:
 def _scores(
     record: DetectorRecord, seen: pd.DataFrame, negatives: pd.DataFrame, labels: pd.Series, groups: pd.Series, seed: int
 ) -> pd.Series:
+    seen = read_by(record, seen)
     if record.standardized:
-        scales = fit_scales(negatives[list(record.quantities)])
+        scales = fit_scales(read_by(record, negatives)[list(record.quantities)])
         if not scales:
             return pd.Series(np.nan, index=seen.index)
         seen = standard_scores(seen, scales)
@@ -231,9 +260,8 @@ def _judge(
     if not len(positive) or not len(negative):
         empty = f"no {'positive' if not len(positive) else 'negative'} prompt"
         return row | {"status": "not_defined", "reason": empty if known.any() or not len(labels) else lacking()}
-    seen, unseen = (groups.reindex(side.index).to_numpy() for side in (positive, negative))
-    area = interval.auc(positive.to_numpy(), negative.to_numpy(), seen, unseen, seed)
-    row |= {"auc": area.value, "auc_low": area.low, "auc_high": area.high, "status": "ok", "reason": ""}
+    row |= auc_columns(positive, negative, groups, interval, seed)
+    row["status"] = "ok"
     row["f1"] = best_f1(positive.to_numpy(), negative.to_numpy())
     lost = int((~known).sum())
     notes = [f"{lost} prompts without guidance"] if lost else []
@@ -243,6 +271,15 @@ def _judge(
     else:
         row |= _rate_columns(positive.to_numpy(), negative.to_numpy(), interval)
     return row | {"reason": "; ".join(notes)}
+
+
+def auc_columns(
+    positive: pd.Series, negative: pd.Series, groups: pd.Series, interval: IntervalRule, seed: int
+) -> dict[str, float]:
+    """auc, auc_low and auc_high of two classes of scores. The bootstrap draws whole groups, which share the scores' index."""
+    seen, unseen = (groups.reindex(side.index).to_numpy() for side in (positive, negative))
+    area = interval.auc(positive.to_numpy(), negative.to_numpy(), seen, unseen, seed)
+    return {"auc": area.value, "auc_low": area.low, "auc_high": area.high}
 
 
 def _rate_columns(positive: np.ndarray, negative: np.ndarray, interval: IntervalRule) -> dict:
@@ -268,9 +305,13 @@ def best_f1(positive: np.ndarray, negative: np.ndarray) -> float:
     >>> round(best_f1(np.array([2.0, 3.0]), np.array([1.0, 2.5])), 3)
     0.8
     """
-    thresholds = np.unique(positive)
+    return float(f1_at(np.unique(positive), positive, negative).max())
+
+
+def f1_at(thresholds: np.ndarray, positive: np.ndarray, negative: np.ndarray) -> np.ndarray:
+    """F1 at each threshold, float [n], if the scores that reach it are flagged."""
     found, wrong = (len(side) - np.searchsorted(np.sort(side), thresholds) for side in (positive, negative))
-    return float((2 * found / (found + wrong + len(positive))).max())
+    return 2 * found / (found + wrong + len(positive))
 
 
 def model_rows(
@@ -359,7 +400,7 @@ def why_not_defined(settings: Mapping) -> str:
         return "an unconditional model: there is no prompt to guide by"
     if settings.get("pipeline") in BY_CLASS:
         return "a class-conditional model: there are no negative prompts among its classes"
-    return "no guidance pass was seen: distilled, guidance off or not from the first step, or an unknown layout (see the log)"
+    return NO_GUIDANCE
 
 
 def not_defined_row(model: str, reason: str) -> dict:

@@ -123,6 +123,11 @@ class Guard:
         means = pd.DataFrame(np.mean(drawn, axis=0), columns=list(self.detector.quantities))
         return guard_scores(self.detector.quantity, means, self.detector.scales).to_numpy(copy=True)
 
+    def _over_frames(self, values: torch.Tensor) -> np.ndarray:
+        """Reduce a quantity, float [N, frames], as the detector's negatives were reduced: float64 [N]; NaN without frames."""
+        by_maximum = self.detector.over_frames == "max" and values.shape[1] > 0
+        return (values.amax(1) if by_maximum else values.mean(1)).cpu().double().numpy()
+
     def _further_draws(self, given: dict) -> list[np.ndarray]:
         """Quantities of the samples of a call from other noise, one array for every further draw of the detector."""
         return [self._watch(_other_noise(given, draw), [], ENDS["check"])[1][0] for draw in range(1, self.detector.draws)]
@@ -146,7 +151,7 @@ class Guard:
             if absent := [name for name in self.detector.quantities if name not in read]:
                 hint = "the noising of its scheduler is not known: use the detector 'content'"
                 raise VidmemError(f"a pipeline with {absent[0]}", "none", type(self.pipeline).__name__, hint)
-            seen.append(np.stack([read[name].mean(1).cpu().double().numpy() for name in self.detector.quantities], axis=1))
+            seen.append(np.stack([self._over_frames(read[name]) for name in self.detector.quantities], axis=1))
             if ends(self.is_flagged(self._scores([*further, *seen]))):
                 raise StopGeneration
 

@@ -15,6 +15,7 @@ from .._extract.clip_features import ClipFeatures, check_same_preset
 from .._metrics.content import gsscd
 from .._metrics.registry import GSSCD, OFS, OWN
 from .._search.scores import VerdictRule, prompt_verdicts
+from ..errors import VidmemError
 from .detectors import load_detector, recorded_quantities
 
 SIDES = ("before", "after")
@@ -40,10 +41,18 @@ def most_copied(prompts: pd.DataFrame, count: int, splits: Sequence[str]) -> pd.
 
 
 def harmless_magnitude(detector: Path | str, objective: str, quantile: float) -> float:
-    """Quantile of the first-step magnitudes of the negative prompts; NaN for a model without guidance."""
+    """Quantile of the first-step magnitudes of the negative prompts, as means over frames; NaN for a model without guidance.
+
+    Raises:
+        VidmemError: the file has only their maxima over frames.
+    """
     if objective not in recorded_quantities(detector):
         return float("nan")
-    return float(np.quantile(load_detector(detector, objective).negatives, quantile))
+    fitted = load_detector(detector, objective)
+    means = fitted.negatives if fitted.over_frames == "mean" else fitted.mean_negatives
+    if means is None:
+        raise VidmemError(f"mean_negatives of the detector {objective}", "none", str(detector), "an audit's file has them")
+    return float(np.quantile(means, quantile))
 
 
 @dataclass(frozen=True)

@@ -6,14 +6,15 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+import numpy as np
 import pandas as pd
 
 from .._base.statistics import auc
 from .._base.store import load_tables
 from .._models.generation.detector_records import DETECTORS, guarding
 from .detectors import Detector, guard_scores
-from .evaluation import of_negatives, planted_cases, prompt_magnitudes, sample_numbers
-from .standard_scores import fit_scales
+from .evaluation import of_negatives, planted_cases, prompt_magnitudes, read_by, sample_numbers
+from .standard_scores import Scales, fit_scales
 
 
 @dataclass(frozen=True)
@@ -74,13 +75,20 @@ class ProbedModel:
         found, made_for = [], self.made_for(call)
         for quantity in guarding():
             record = DETECTORS[quantity]
-            scales = fit_scales(harmless[list(record.quantities)]) if record.standardized else {}
+            scales = fit_scales(read_by(record, harmless)[list(record.quantities)]) if record.standardized else {}
             if record.standardized and not scales:
                 continue
-            positive, negative = (guard_scores(quantity, side, scales).dropna().to_numpy() for side in (planted, harmless))
-            if len(negative):
-                found.append(Detector(name, quantity, negative, auc(positive, negative), made_for, self.draws, scales))
+            negative = _known_scores(quantity, read_by(record, harmless), scales)
+            if not len(negative):
+                continue
+            area = auc(_known_scores(quantity, read_by(record, planted), scales), negative)
+            means = None if record.over_frames == "mean" else _known_scores(quantity, harmless, scales)
+            found.append(Detector(name, quantity, negative, area, made_for, self.draws, scales, record.over_frames, means))
         return found
+
+
+def _known_scores(detector: str, values: pd.DataFrame, scales: Scales) -> np.ndarray:
+    return guard_scores(detector, values, scales).dropna().to_numpy()
 
 
 @dataclass(frozen=True)

@@ -14,12 +14,19 @@ from typing import TYPE_CHECKING
 
 from ..._base.plugins import DETECTOR_GROUP
 from ..._base.registry import Registry
+from ...errors import VidmemError
 
 if TYPE_CHECKING:
     import pandas as pd
     from diffusers import SchedulerMixin
 
     from .guidance import Reader
+
+
+def check_over_frames(over_frames: str, where: str) -> None:
+    """Raise VidmemError unless this names a way to make one value of the values of all frames."""
+    if over_frames not in ("mean", "max"):
+        raise VidmemError("over_frames 'mean' or 'max'", over_frames, where)
 
 
 @dataclass(frozen=True)
@@ -50,6 +57,8 @@ class DetectorRecord:
             then has no such quantity.
         per_frame: whether the reader gives a value for every frame; False for one value per step.
         standardized: whether `score` gets the quantities in standard deviations from the mean of the model's negatives.
+        over_frames: 'mean' or 'max': how each of `quantities` is reduced over the frames, before steps and generations are
+            averaged.
     """
 
     name: str
@@ -69,6 +78,10 @@ class DetectorRecord:
     at_end: bool = False
     per_frame: bool = True
     standardized: bool = False
+    over_frames: str = "mean"
+
+    def __post_init__(self) -> None:
+        check_over_frames(self.over_frames, f"detector {self.name}")
 
     def built(self, scheduler: SchedulerMixin | None) -> Reader:
         """Reader of the detector's own quantity, for the scheduler of a pipeline.
@@ -84,11 +97,11 @@ class DetectorRecord:
 STABLE_FROM = 2.0
 """Standard deviations above the negatives' mean from which stability raises the joint score (docs/results/detection)."""
 STABILITY_WEIGHT = 2.0
-"""What each further standard deviation of stability adds, in standard deviations of the content magnitude."""
+"""What each further standard deviation of stability adds, in standard deviations of the mean magnitude of the frames."""
 
 
 def _joint(seen: pd.DataFrame) -> pd.Series:
-    """The content magnitude, raised by unusual stability. Low stability does not lower it, because some copies emerge late."""
+    """The mean magnitude, raised by unusual stability. Low stability does not lower it, because some copies emerge late."""
     return seen["content"] + STABILITY_WEIGHT * (seen["stability"] - STABLE_FROM).clip(lower=0)
 
 
@@ -169,9 +182,10 @@ for _record in (
         "joint", "magnitude and stability", ("content", "stability"), _joint, gain_over="content", step=2, guards=True,
         standardized=True, curve=1, lacking=SECOND_STEP,
     ),
-    # Magnitudes of the guidance.
-    DetectorRecord("content", "content magnitude", ("content",), guards=True, curve=4),
-    DetectorRecord("motion", "motion magnitude", ("motion",), guards=True, curve=5, lacking=STILL),
+    # Equations 7 and 8 of Chen et al. (2410.21669). With the maximum, a single copied frame is enough.
+    DetectorRecord("content", "content magnitude", ("content",), guards=True, curve=4, over_frames="max"),
+    DetectorRecord("motion", "motion magnitude", ("motion",), guards=True, curve=5, lacking=STILL, over_frames="max"),
+    # Ours: combinations of the mean magnitudes.
     DetectorRecord("ratio", "motion / content", ("content", "motion"), _ratio, lacking=STILL),
     DetectorRecord(
         "combined", "combined", ("content", "motion"), lambda seen: _logarithm(seen[["content", "motion"]]), learnt=True,

@@ -96,8 +96,8 @@ Reader = Callable[[GuidancePass], torch.Tensor | None]
 def guidance_magnitudes(branches: GuidancePass) -> dict[str, torch.Tensor]:
     """Magnitudes of the guidance of each sample.
 
-    The content magnitude is the magnitude of Wen et al. (2407.21720) for every frame. The motion magnitude is the norm of the
-    change of the guidance from frame to frame (Chen et al. 2410.21669, our formalisation).
+    `content` is the magnitude of Wen et al. (2407.21720) for every frame, and `motion` is the norm of the change of the
+    guidance from frame to frame. Their maxima over frames are Equations 7 and 8 of Chen et al. (2410.21669).
 
     Returns:
         All QUANTITIES by name: motion is float [N, frames - 1], the others are float [N, frames].

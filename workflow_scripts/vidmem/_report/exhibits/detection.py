@@ -12,7 +12,7 @@ from matplotlib.ticker import MaxNLocator
 
 from ..._base.statistics import negatives_needed
 from ..._base.text import some
-from ..._detection.evaluation import RATE, detector_scores, metric_case, planted_cases
+from ..._detection.evaluation import RATE, detector_scores, metric_case, planted_cases, step_values
 from ..._detection.probed_model import ModelGuidance
 from ..._detection.tables import FEWEST_MOVING, JUDGED, judged_tables, probed_models, verdicts_of
 from ..._models.generation.detector_records import DETECTORS
@@ -48,8 +48,9 @@ def make(run: Run) -> None:
         tables = {name: run.parts(f"detection/tables/{name}.parquet") for name in JUDGED}
     else:
         tables = judged_tables(run, probed)
+    labels = {name: about["label"] for name, about in run.models.items()}
     for kind, name in (("content", "table3_content_detection"), ("motion", "table4_motion_detection")):
-        run.save_table(name, tables[kind], detection_exhibit(tables[kind], kind, run.interval.level))
+        run.save_table(name, tables[kind], detection_exhibit(tables[kind], kind, run.interval.level, labels))
     run.save_table("not_done", tables["not_done"])
     run.draw("fig7_detection_roc", lambda: detection_roc([panel for own in probed.items() for panel in roc_panels(run, *own)]))
     run.draw("fig8_magnitude_steps", lambda: magnitude_steps(pd.concat([along_steps(run, *own) for own in probed.items()])))
@@ -73,12 +74,12 @@ def along_steps(run: Run, name: str, model: ModelGuidance) -> pd.DataFrame:
     for kind, verdicts in verdicts_of(run, model).items():
         memorised = metric_case(verdicts).labels
         chosen = model.guidance[(model.guidance["quantity"] == kind) & model.guidance["prompt_id"].isin(memorised.index)]
-        means = chosen.groupby(["prompt_id", "clip_id", "step"])["value"].mean().reset_index()
-        bands.append(means.assign(quantity=kind, memorised=means["prompt_id"].map(memorised).astype(bool)))
+        values = step_values(chosen, DETECTORS[kind].over_frames).reset_index()
+        bands.append(values.assign(memorised=values["prompt_id"].map(memorised).astype(bool)))
     return pd.concat(bands, ignore_index=True).assign(model=plain_text(run.models[name]["label"], 40, 1))
 
 
-def detection_exhibit(table: pd.DataFrame, kind: str, level: float) -> Exhibit:
+def detection_exhibit(table: pd.DataFrame, kind: str, level: float, labels: Mapping[str, str] | None = None) -> Exhibit:
     """Table 3 or 4: a row for each model and measured detector, at the first step at which one generation gives its score.
 
     The paper's detector comes first, and has a row for each number of steps.
@@ -87,7 +88,9 @@ def detection_exhibit(table: pd.DataFrame, kind: str, level: float) -> Exhibit:
         table: rows of as_table.
         kind: 'content' or 'motion'.
         level: level of the intervals.
+        labels: model -> the label that is printed in place of its name.
     """
+    labels = {name: name for name in table["model"]} | dict(labels or {})
     caption = f"Detection of {kind} memorization during generation."
     single = table[table["generations"].astype(str).isin(["1", "1.0"]) & (table["status"] == "ok")].astype({"steps": str})
     at_end = [name for name, record in DETECTORS.items() if record.at_end]
@@ -95,7 +98,7 @@ def detection_exhibit(table: pd.DataFrame, kind: str, level: float) -> Exhibit:
     earliest = single.groupby(["model", "detector"])["steps"].transform("first")
     shown = single[(single["steps"] == earliest) | (single["detector"] == kind)]
     if shown.empty:
-        return Exhibit(caption, " ".join(_not_measured(table, shown)), pd.DataFrame())
+        return Exhibit(caption, " ".join(_not_measured(table, shown, labels)), pd.DataFrame())
     shown = shown[shown["copies"] == shown.groupby(["model", "truth", "data"])["copies"].transform("first")]
     shown = shown.assign(case=[_case(row) for row in shown.to_dict("records")])
     # For a sampler of at most ten steps, the first ten are all.
@@ -105,26 +108,29 @@ def detection_exhibit(table: pd.DataFrame, kind: str, level: float) -> Exhibit:
     cases = list(shown.groupby("case", sort=False)["model"].nunique().sort_values(ascending=False, kind="stable").index)
     rows = [_detector_row(own, cases) for _, own in shown.groupby(["model", "detector", "steps"], sort=False)]
     rows.sort(key=lambda row: (row["Model"], row["Detector"] != PRINTED[kind]))
+    rows = [row | {"Model": labels[row["Model"]]} for row in rows]
     positives = [" or ".join(f"{n:.0f}" for n in shown.loc[shown["case"] == case, "n_positive"].unique()) for case in cases]
     notes = [
-        "†: detector of the video memorization paper. Steps: the denoising steps read, of one generation per prompt.",
+        "†: detector of the video memorization paper, with the maximum over frames.",
+        "Steps: the denoising steps read, of one generation per prompt.",
         f"Negatives are counted for each AUC in turn; the positive prompts number {', '.join(positives)}.",
         "F1 and the true-positive rate (TPR) belong to the first AUC. The CSV has other steps and numbers of copies.",
         "F1 is the best over all thresholds; compare it only between rows with equal negatives.",
         f"The extra cost counts network calls beyond those of the generation. Parentheses: {level_words(level)}.",
-        *_not_measured(table, shown),
+        *_not_measured(table, shown, labels),
     ]
     why = f"a class has too few prompts; a false-positive rate (FPR) of 1 % needs {negatives_needed(RATE)} negatives"
     return cut_exhibit(without_gaps(Exhibit(caption, " ".join(notes), pd.DataFrame(rows)), why), "rows")
 
 
-def _not_measured(table: pd.DataFrame, shown: pd.DataFrame) -> Iterator[str]:
+def _not_measured(table: pd.DataFrame, shown: pd.DataFrame, labels: Mapping[str, str]) -> Iterator[str]:
     """Yield a sentence for each reason why models, or some of their detectors, have no row."""
     keys = ["model", "detector"]
     absent = table[~table.set_index(keys).index.isin(shown.set_index(keys).index) & table["status"].ne("ok")]
     for reason, own in absent.drop_duplicates(keys).groupby("reason", sort=False):
         names = ", ".join(_label(name) for name in own["detector"].unique() if name != "all") or "any detector"
-        yield f"No result for {names} on {', '.join(own['model'].unique())} ({printed_reason(reason)})."
+        models = ", ".join(labels[name] for name in own["model"].unique())
+        yield f"No result for {names} on {models} ({printed_reason(reason)})."
 
 
 def steps_read(detector: str) -> int:
@@ -200,7 +206,7 @@ def magnitude_steps(table: pd.DataFrame) -> plt.Figure:
     """Content and motion magnitude along the denoising steps: medians and quartiles of memorised and other prompts.
 
     Args:
-        table: model, quantity ('content' or 'motion'), step, memorised, value (mean over frames of a sample).
+        table: model, quantity ('content' or 'motion'), step, memorised, value (maximum over the frames of a sample).
     """
     with plt.rc_context(STYLE):
         if not len(table):

@@ -11,7 +11,7 @@ from collections.abc import Collection, Iterator
 from functools import cache
 from typing import Any
 
-from ..._compat.parameters import earlier_parameters, with_valid_recipe
+from ..._compat.parameters import earlier_parameters, with_valid_recipes
 from ...errors import VidmemError
 from ..run.context import Run
 from ..snakemake_internals.plan import Job, Plan
@@ -78,8 +78,7 @@ def wordings(run: Run, job: Job, recorded: Collection[str] = ()) -> Iterator[dic
     """
     stated = dict(job.params.items())
     yield stated
-    if former := with_valid_recipe(job.rule_name, stated):
-        yield former
+    yield from with_valid_recipes(job.rule_name, stated)
     earlier = earlier_parameters(job.rule_name, stated)
     if earlier is None or (recorded and "code" in earlier and repr(earlier["code"]) not in recorded):
         return
