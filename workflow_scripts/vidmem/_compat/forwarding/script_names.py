@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -29,8 +30,12 @@ def with_former_methods(now: Any, today: Any) -> type:
         return known | ({"time": known["times"][0]} if "times" in known else {})
 
     def detectors(self: Any, name: str, least: int, negative_prompt: str | None) -> list:
-        found = today(**vars(self)).detectors(name, least, {"negative_prompt": negative_prompt or ""})
-        return [detector for detector in found if detector.quantity in now.KINDS]
+        # Their thresholds must fit the values of first_step, so each frame gets the mean over frames.
+        means = self.probes.groupby(["clip_id", "step", "quantity"])["value"].transform("mean")
+        averaged = replace(today(**vars(self)), probes=self.probes.assign(value=means))
+        found = averaged.detectors(name, least, {"negative_prompt": negative_prompt or ""})
+        magnitudes = [detector for detector in found if detector.quantity in now.KINDS]
+        return [replace(one, over_frames="mean", mean_negatives=None) for one in magnitudes]
 
     return type(today.__name__, (today,), {method.__name__: method for method in (first_step, made_for, detectors)})
 
