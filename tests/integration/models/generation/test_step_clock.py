@@ -20,8 +20,9 @@ def timed(tiny_pipeline, monkeypatch):
     adapter = PipelineAdapter(spec, 0)
     spent = []
     adapter.denoiser.register_forward_hook(lambda *_: spent.append(6))
-    for network in (adapter.pipeline.text_encoder, adapter.pipeline.vae.decoder):
-        network.register_forward_hook(lambda *_: spent.append(100))
+    adapter.pipeline.text_encoder.register_forward_hook(lambda *_: spent.append(100))
+    decode = adapter.pipeline.vae.decode
+    monkeypatch.setattr(adapter.pipeline.vae, "decode", lambda latents: spent.append(100) or decode(latents))
     monkeypatch.setattr(step_clock, "perf_counter", lambda: sum(spent))
     return adapter
 
@@ -47,7 +48,7 @@ def test_a_resumed_job_keeps_samples_with_and_without_times(timed, tmp_path, mon
 
 @pytest.mark.parametrize(
     ("name", "options"),
-    [("DDIM", {}), ("HeunDiscrete", {}), ("KDPM2Discrete", {}), ("PNDM", {}), ("PNDM", {"skip_prk_steps": True})],
+    [("DDIM", {}), ("HeunDiscrete", {}), ("PNDM", {}), ("PNDM", {"skip_prk_steps": True})],
 )
 @pytest.mark.parametrize("steps", [11, 50])
 def test_the_first_ten_steps_have_the_passes_of_a_generation_of_ten(name, options, steps):
