@@ -17,8 +17,10 @@ if TYPE_CHECKING:
         tpr_at_fpr,
     )
     from ._metrics.content import FrameMatch, gsscd, sscd, vsscd
+    from ._metrics.flow_measures import angle_entropy
     from ._metrics.literature import DatasetSimilarity, PixelRate, carlini_rate, dataset_similarity, f_mem
     from ._metrics.motion import WindowMatch, best_window, normalise_flows, ofs_k, ofs_windows
+    from ._metrics.natural_motion import natural_motion
 
 __all__ = [
     "DatasetSimilarity",
@@ -27,6 +29,7 @@ __all__ = [
     "PixelRate",
     "RatePoint",
     "WindowMatch",
+    "angle_entropy",
     "auc",
     "auc_interval",
     "best_window",
@@ -34,6 +37,7 @@ __all__ = [
     "dataset_similarity",
     "f_mem",
     "gsscd",
+    "natural_motion",
     "negatives_needed",
     "normalise_flows",
     "ofs_k",

@@ -96,3 +96,7 @@ properties:
         type: [number, "null"]
         minimum: 0
         maximum: 1
+      per_frame:
+        description: >-
+          Test each flow field by itself, and count its angles without weights, as the paper does. Off by default, and for cofs.
+        type: boolean

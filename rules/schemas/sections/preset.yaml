@@ -15,7 +15,7 @@ presets:
       threshold: 0.5
       samples: any
       views: []
-      filter: {static_area: null, static_magnitude: 0.0005, affine: null, entropy: 1.0}
+      filter: {static_area: null, static_magnitude: 0.0005, affine: null, entropy: 1.0, per_frame: true}
     interval: {level: 0.95, method: wilson, draws: 1000}
   paper-image:
     descriptors: {preset: sscd-mixup-320}

@@ -13,7 +13,7 @@ import pandas as pd
 from .._base.clip_shards import ClipShards
 from .._base.logs import LOGGER
 from .._base.seeding import random_stream, seed_of
-from .._extract.clip_features import ClipFeatures, motion_features
+from .._extract.clip_features import ClipFeatures
 from .._metrics.flow_measures import FlowFeatures
 from .._metrics.motion import COSINES, PAIRINGS
 from .._metrics.motion_comparison import MotionComparison
@@ -186,7 +186,7 @@ def partial_filter(rule: NaturalMotionFilter, parts: str) -> NaturalMotionFilter
     names = [] if parts == "none" else parts.split("+")
     limits = ("static", "static_magnitude", "affine", "entropy")
     kept = {name: getattr(rule, name) if name.partition("_")[0] in names else None for name in limits}
-    return NaturalMotionFilter(**kept, sides=rule.sides, jumps_are_motion=rule.jumps_are_motion)
+    return replace(rule, **kept)
 
 
 def motion_values(pairs: pd.DataFrame, flows: Sequence[ClipFeatures], comparison: MotionComparison) -> pd.DataFrame:
@@ -271,7 +271,8 @@ def _segment_values(pairs: pd.DataFrame, owner: dict[str, ClipFeatures], rule: M
 def _block(names: list[str], owner: dict[str, ClipFeatures], rule: MotionRule, query: bool) -> tuple[MotionBlock, FlowFeatures]:
     """Flows of some clips, prepared for the search, and their measures; `owner` gives the features that hold each clip."""
     fields = [owner[name].of(name) for name in names]
-    measured = motion_features(pd.concat([owner[name].table_of([name]) for name in names]))
+    measures = [vars(owner[name].measures_of([name], rule.filter.per_frame)).values() for name in names]
+    measured = FlowFeatures(*map(np.concatenate, zip(*measures)))
     counts = np.array([len(field) for field in fields])
     return motion_block(names, counts, np.concatenate(fields), measured, rule, query), measured
 

@@ -16,7 +16,7 @@ from .._base.clip_table import REFERENCE_SPLITS, query_clips, usable
 from .._base.shards import LISTED, load_shards
 from .._base.store import load_array, load_table, load_tables, stacked
 from .._datasets.items.item import shard_of_clip
-from .._metrics.flow_measures import FlowFeatures
+from .._metrics.flow_measures import FlowFeatures, angle_entropy
 from ..errors import VidmemError
 
 ShardFiles = Sequence[str | Path]
@@ -89,9 +89,16 @@ class ClipFeatures:
         """Feature rows of several clips, in the order of `select`."""
         return self.rows.iloc[self._places_of(clip_ids)]
 
-    def measures_of(self, clip_ids: Sequence[str]) -> FlowFeatures:
-        """The motion_features of several clips, in the order of `select`. A search asks for them once for each candidate."""
-        return FlowFeatures(*self._measures[:, self._places_of(clip_ids)])
+    def measures_of(self, clip_ids: Sequence[str], per_frame: bool = False) -> FlowFeatures:
+        """The motion_features of several clips, in the order of `select`. A search asks for them once for each candidate.
+
+        Args:
+            per_frame: that of the NaturalMotionFilter. Its entropy is not stored, and so is computed from the flows.
+        """
+        stored = FlowFeatures(*self._measures[:, self._places_of(clip_ids)])
+        if not per_frame or not len(stored.entropy):
+            return stored
+        return replace(stored, entropy=np.concatenate([angle_entropy(self.of(clip_id)) for clip_id in clip_ids]))
 
     @cached_property
     def _measures(self) -> np.ndarray:

@@ -364,7 +364,8 @@ def cofs_by_rule(first: np.ndarray, second: np.ndarray, rule: MotionRule) -> Ali
 
 def with_lenient_filter(rule: MotionRule) -> MotionRule:
     """COFS subtracts the camera's motion, so a window is natural only if hardly anything else is left."""
-    natural = replace(rule.filter, affine=max(rule.filter.affine or 0, CAMERA), entropy=None, jumps_are_motion=True)
+    affine = max(rule.filter.affine or 0, CAMERA)
+    natural = replace(rule.filter, affine=affine, entropy=None, jumps_are_motion=True, per_frame=False)
     return replace(rule, filter=natural)
 
 

@@ -17,6 +17,8 @@ STEP = 0.002
 """Shortest motion that counts as such, as a share of the frame's diagonal per frame step."""
 STEADY = 0.9
 """Smallest cosine of two consecutive flow vectors at one place that go the same way. Noise and flicker seldom do."""
+SECTORS = 8
+"""Bins of a histogram of directions. They are centred on the axes and the diagonals, along which cameras pan most."""
 
 
 @dataclass(frozen=True)
@@ -30,6 +32,7 @@ class FlowFeatures:
         energy: sum of the squared lengths, in grid pixels squared.
         residual: energy that remains after the least-squares affine field is subtracted, in grid pixels squared.
         entropy: entropy of the directions in 8 sectors, weighted by length, in bits (0..3); 0 without motion.
+            A filter with `per_frame` takes angle_entropy in its place.
     """
 
     magnitude: np.ndarray
@@ -100,8 +103,35 @@ def _direction_entropy(field: np.ndarray, lengths: np.ndarray, epsilon: float) -
     moving = lengths >= epsilon
     if not moving.any():
         return 0.0
-    angles = np.arctan2(field[1][moving], field[0][moving])
-    sectors = np.round(angles / (np.pi / 4)).astype(int) % 8  # the sectors are centred on the axes and the diagonals
-    shares = np.bincount(sectors, weights=lengths[moving], minlength=8)
+    shares = np.bincount(_sectors(field[0][moving], field[1][moving]), weights=lengths[moving], minlength=SECTORS)
     shares = shares[shares > 0] / shares.sum()
     return abs(float((shares * np.log2(shares)).sum()))
+
+
+def angle_entropy(flows: np.ndarray) -> np.ndarray:
+    """Entropy of the directions of each flow field: Equation 5 of Chen et al. 2410.21669.
+
+    Every vector counts once, whatever its length. A zero vector has no angle, and does not count.
+    The paper does not state its bins. Ours are eight sectors, centred on the axes and the diagonals.
+
+    Args:
+        flows: float [P, 2, h, w], in any unit.
+
+    Returns:
+        float64 [P] in bits, 0..3; 0 for a field without motion.
+
+    Raises:
+        VidmemError: flows of another shape, or a value that is not finite.
+
+    >>> angle_entropy(np.array([[[[9.0, -0.1]], [[0.0, 0.0]]]])).tolist()
+    [1.0]
+    """
+    flows = check_flows(flows)
+    bins = _sectors(flows[:, 0], flows[:, 1]) + SECTORS * np.arange(len(flows))[:, None, None]
+    counts = np.bincount(bins[flows.any(axis=1)], minlength=SECTORS * len(flows)).reshape(-1, SECTORS)
+    shares = counts / np.maximum(counts.sum(axis=1, keepdims=True), 1)
+    return np.abs((shares * np.log2(np.where(shares > 0, shares, 1))).sum(axis=1))
+
+
+def _sectors(horizontal: np.ndarray, vertical: np.ndarray) -> np.ndarray:
+    return np.round(np.arctan2(vertical, horizontal) / (2 * np.pi / SECTORS)).astype(int) % SECTORS

@@ -1,7 +1,7 @@
 """Motion memorization: similarity of the optical flow of two clips over windows of k consecutive frame pairs.
 
-OFS-k is the mean cosine of the flows of k consecutive frame pairs (Chen et al. 2410.21669). The two cosines and the search over
-windows are our formalisation; docs/reference/methods/motion.md names every choice.
+OFS-k is the mean cosine of the flows of k consecutive frame pairs (Equation 4 of Chen et al. 2410.21669).
+The cosine 'all_pixels' is the paper's, and the other two are ours; docs/reference/methods/motion.md names every choice.
 """
 
 from __future__ import annotations
@@ -152,7 +152,14 @@ def ofs_windows(first: np.ndarray, second: np.ndarray, k: int, cosine: str) -> n
     return window_scores(normalise_flows(first, cosine) @ normalise_flows(second, cosine).T, k)
 
 
-def ofs_k(first: np.ndarray, second: np.ndarray, k: int = 3, cosine: str = "field", pairing: str = "max") -> WindowMatch:
+def ofs_k(
+    first: np.ndarray,
+    second: np.ndarray,
+    k: int = 3,
+    cosine: str = "field",
+    pairing: str = "max",
+    natural: tuple[np.ndarray, np.ndarray] | None = None,
+) -> WindowMatch:
     """Optical flow similarity of two clips over windows of k frame pairs.
 
     OFS-k(y, x) = max over i, j of (1/k) sum over m < k of cos(F^y_{i+m}, F^x_{j+m}); 'aligned' keeps i = j.
@@ -160,15 +167,16 @@ def ofs_k(first: np.ndarray, second: np.ndarray, k: int = 3, cosine: str = "fiel
     Args:
         first, second: float [P, 2, h, w] and [Q, 2, h, w] on one grid.
         k: frame pairs in a window, at least 1.
-        cosine: see normalise_flows; by default that of the audit, of whole fields.
+        cosine: see normalise_flows; by default that of the audit, of whole fields. The paper's is 'all_pixels'.
         pairing: 'max' over all pairs of windows, or 'aligned'.
+        natural: bool [P] and [Q], the fields that no window may contain, as natural_motion gives them.
 
     Returns:
         Score in -1..1, and the first frame pair of the window in each clip. The score is None (not defined) if a clip has fewer
-        than k frame pairs.
+        than k frame pairs, or no window without natural motion.
 
     Raises:
-        VidmemError: bad flows, different grids, k < 1, or an unknown pairing.
+        VidmemError: bad flows, different grids, k < 1, an unknown pairing, or `natural` of other shapes.
 
     >>> still = np.zeros((3, 2, 4, 4)); right = still + np.array([1.0, 0.0])[:, None, None]
     >>> ofs_k(right, 2 * right).score, ofs_k(right, -right).score, ofs_k(right, still).score
@@ -176,7 +184,12 @@ def ofs_k(first: np.ndarray, second: np.ndarray, k: int = 3, cosine: str = "fiel
     >>> ofs_k(right[:2], right)
     WindowMatch(score=None, first=-1, second=-1)
     """
-    return best_window(ofs_windows(first, second, k, cosine), pairing)
+    scores = ofs_windows(first, second, k, cosine)
+    if natural is None:
+        return best_window(scores, pairing)
+    if (shapes := [np.shape(flags) for flags in natural]) != [(len(first),), (len(second),)]:
+        raise VidmemError(f"a flag for each flow field, [{len(first)}] and [{len(second)}]", shapes, "ofs_k, natural")
+    return best_window(scores, pairing, window_sums(np.logical_or.outer(*natural).astype(int), k) == 0)
 
 
 def window_scores(cosines: np.ndarray, k: int) -> np.ndarray:

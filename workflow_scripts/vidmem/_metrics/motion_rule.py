@@ -98,7 +98,7 @@ class MotionRule:
     @property
     def features(self) -> str:
         """Kind of the features that references are compared by: 'motion' for flows, or 'pooled'."""
-        return "motion" if self.weights is None else "pooled"
+        return "motion" if self.weights is None or self.filter.per_frame else "pooled"  # that filter counts the flows' angles
 
     @property
     def variant(self) -> str:

@@ -1,16 +1,17 @@
 """The natural motion filter, which excludes windows whose motion is so common that a match says nothing.
 
-The filter is our formalisation of Chen et al. 2410.21669; docs/reference/methods/motion.md names every choice.
+PAPER_FILTER is that of Chen et al. 2410.21669. Our recommended one averages over a window, and has further tests.
+docs/reference/methods/motion.md names every choice.
 """
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 import numpy as np
 
 from ..errors import VidmemError
-from .flow_measures import FlowFeatures
+from .flow_measures import FlowFeatures, angle_entropy, flow_features
 
 SIDES = ("either", "both", "query", "reference")
 _REPEATED, _JUMP = 0.05, 0.0005
@@ -31,6 +32,8 @@ class NaturalMotionFilter:
             of the frame's diagonal.
         jumps_are_motion: whether a window with a repeated frame and a jump is exempt from `static`. Footage moves like that
             if it is read at a higher frame rate than it has.
+        per_frame: whether each flow field is tested by itself, and its angles count without weights, as in the paper.
+            A window is then natural if one of its fields is.
 
     Raises:
         VidmemError: an unknown value of `sides`.
@@ -42,10 +45,42 @@ class NaturalMotionFilter:
     sides: str = "either"
     static_magnitude: float | None = None
     jumps_are_motion: bool = field(default=False, repr=False)
+    per_frame: bool = False
 
     def __post_init__(self) -> None:
         if self.sides not in SIDES:
             raise VidmemError(f"sides one of {SIDES}", self.sides, "NaturalMotionFilter")
+
+
+MIN_ENTROPY = 1.0
+"""The paper gives no threshold. This is the highest entropy, in bits, of a pan whose directions fall into two sectors."""
+MIN_MAGNITUDE = 0.0005
+"""Mean length of the vectors below which a frame is static, as a fraction of its diagonal. The paper gives none."""
+PAPER_FILTER = NaturalMotionFilter(entropy=MIN_ENTROPY, static_magnitude=MIN_MAGNITUDE, per_frame=True)
+
+
+def natural_motion(flows: np.ndarray, min_entropy: float = MIN_ENTROPY, min_magnitude: float = MIN_MAGNITUDE) -> np.ndarray:
+    """The natural motion filter of Chen et al. 2410.21669: which flow fields show a pan or a static frame.
+
+    Give the results for two clips to `ofs_k` as `natural`. The paper states no thresholds, so the defaults are ours.
+
+    Args:
+        flows: float [P, 2, h, w], in pixels of their own grid per frame step.
+        min_entropy: a field whose `angle_entropy` is lower is a pan; bits, 0..3.
+        min_magnitude: a field whose vectors are shorter on average is static; a fraction of the grid's diagonal.
+
+    Returns:
+        bool [P], true for the fields that the filter drops.
+
+    Raises:
+        VidmemError: flows of another shape, or a value that is not finite.
+
+    >>> pan, zoom = np.ones((2, 4, 4)), np.mgrid[-1.5:2, -1.5:2][::-1]
+    >>> natural_motion(np.stack([pan, zoom, 1e-4 * zoom])).tolist()
+    [True, False, True]
+    """
+    measures = replace(flow_features(flows), entropy=angle_entropy(flows))
+    return natural_windows(measures, 1, replace(PAPER_FILTER, entropy=min_entropy, static_magnitude=min_magnitude)) != ""
 
 
 def natural_windows(features: FlowFeatures, k: int, rule: NaturalMotionFilter) -> np.ndarray:
@@ -60,6 +95,11 @@ def natural_windows(features: FlowFeatures, k: int, rule: NaturalMotionFilter) -
     """
     windows = max(0, len(features.area) - k + 1)
     reasons = np.full(windows, "", dtype="U8")
+    if rule.per_frame and k > 1:
+        of_fields = natural_windows(features, 1, rule)
+        for offset in range(k):
+            reasons = np.where(reasons == "", of_fields[offset : offset + windows], reasons)
+        return reasons
     measures = (features.area, features.magnitude, features.energy, features.residual, features.entropy)
     area, magnitude, energy, residual, entropy = (_window_means(values, k) for values in measures)
     if rule.jumps_are_motion and windows:  # footage of a lower rate than it is read at moves in jumps, and never steadily

@@ -91,7 +91,7 @@ def _items_by_shard(run: Results, corpus: str, scored: set[str]) -> Iterator[pd.
     rule = MotionRule(motion["k"], filter=verdict_filter(motion))
     files = load_shards(run.file(f"data/corpus-{corpus}/shards-motion.json"))
     for clips, array, measures in zip(files["clips"], files["flows"], files["pairs"], strict=True):
-        flows = open_features(clips, array, measures, verify=False)  # no flow field is read
+        flows = open_features(clips, array, measures, verify=False)  # most filters read no flow field
         reasons = without_motion(flows.clips, flows, rule)
         motionless = {name: reason for name, reason in reasons.items() if name not in scored}
         yield _training_items(flows.clips[is_clip(flows.clips)], motionless)
@@ -183,7 +183,8 @@ def without_motion(training: pd.DataFrame, flows: ClipFeatures, rule: MotionRule
     spans = (flows.spans.get(clip_id, (0, 0, 0)) for clip_id in videos)
     counts = np.array([last - first for _, first, last in spans], np.int64)
     owners = np.repeat(np.arange(len(videos)), counts)
-    moving = np.bincount(owners[why_left_out(counts, flows.measures_of(videos), rule) == ""], minlength=len(videos))
+    measures = flows.measures_of(videos, rule.filter.per_frame)
+    moving = np.bincount(owners[why_left_out(counts, measures, rule) == ""], minlength=len(videos))
     for clip_id, n_pairs, n_moving in zip(videos, counts.tolist(), moving.tolist()):
         if n_pairs < rule.k:
             reasons[clip_id] = "it is too short for a motion score"

@@ -47,7 +47,7 @@ def block_of(
     """
     flows, counts = features.select(clip_ids)
     flows = pool_flows(flows, grid) if grid and not rule.pools_flows else flows
-    return motion_block(clip_ids, counts, flows, features.measures_of(clip_ids), rule, query)
+    return motion_block(clip_ids, counts, flows, features.measures_of(clip_ids, rule.filter.per_frame), rule, query)
 
 
 _PIECE = 4096

@@ -10,7 +10,7 @@ import numpy as np
 import pandas as pd
 
 from .._base.clip_table import is_usable, usable
-from .._extract.clip_features import ClipFeatures, motion_features
+from .._extract.clip_features import ClipFeatures
 from .._metrics.motion import WindowMatch, best_window
 from .._metrics.motion_comparison import MotionComparison
 from .._metrics.motion_rule import MotionRule
@@ -179,7 +179,7 @@ def _best_segment(query: MotionBlock, reference: MotionBlock, rule: MotionRule, 
 
 def window_reasons(features: ClipFeatures, clip_id: str, rule: MotionRule) -> np.ndarray:
     """The reason why each k-window of one clip is natural; see natural_windows."""
-    return natural_windows(motion_features(features.table_of([clip_id])), rule.k, rule.filter)
+    return natural_windows(features.measures_of([clip_id], rule.filter.per_frame), rule.k, rule.filter)
 
 
 UNDEFINED = ("short", "no reference window")  # one of the clips has no window: there is no score, and no share to count it in

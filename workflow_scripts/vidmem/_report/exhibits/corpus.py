@@ -15,8 +15,8 @@ import pandas as pd
 
 from ..._base.packed import PackedSort
 from ..._base.shards import load_shards
-from ..._base.store import load_table, stacked
-from ..._extract.clip_features import motion_features
+from ..._base.store import stacked
+from ..._extract.clip_features import motion_features, open_features
 from ..._metrics.motion_comparison import verdict_filter
 from ..._metrics.natural_motion import NaturalMotionFilter, natural_windows
 from ..corpus_counts import MAX_LISTED_ITEMS
@@ -40,8 +40,10 @@ def make(run: Run) -> None:
     tables = []
     for files in map(load_shards, run.lists("motion").values()):
         windows = Counter[tuple[str, str, str]]()
-        for clips, pairs in zip(files["clips"], files["pairs"], strict=True):
-            windows += _count_windows(load_table(clips, ["clip_id", "set", "split"]), load_table(pairs), k, rule)
+        for clips, array, pairs in zip(files["clips"], files["flows"], files["pairs"], strict=True):
+            flows = open_features(clips, array, pairs, verify=False)
+            entropy = flows.measures_of(list(flows.spans), rule.per_frame).entropy
+            windows += _count_windows(flows.clips, flows.rows.assign(entropy=entropy), k, rule)
         tables.append(_window_shares(windows))
     run.save_table("corpus_motion", pd.concat(tables, ignore_index=True))
 
