@@ -90,6 +90,7 @@ class Settings:
         layouts: a matcher that stays loaded between calls of `verify`. Without one, each call loads and frees its own.
         first_pass: whether only few training videos are looked at closely. `describe` and `flow` give the stored features.
         describe_fully: the network that scores the best matches again, if `describe` is that of a first pass.
+        only_pairs: whether motion is compared in pairs alone, so that most training videos have no flow.
     """
 
     whole: bool = False
@@ -112,6 +113,7 @@ class Settings:
     layouts: LayoutMatcher | None = None
     first_pass: bool = False
     describe_fully: Describer | None = None
+    only_pairs: bool = False
 
     def with_top_k(self, top_k: int) -> Settings:
         """The same settings for a search that keeps so many matches of each query."""

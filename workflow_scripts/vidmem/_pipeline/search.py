@@ -170,12 +170,27 @@ def _search_whole(queries: Queries, corpus: Corpus, settings: Settings) -> tuple
     # The best match of a sample that was given frames is its input, so its further matches matter, too.
     min_rescored = MIN_EMBEDDED_SCORE if queries.given.frame_lists else MIN_RESCORED_SCORE
     pairs = _Pairs(samples, sources, candidates, targets, seeds, are_real, min_rescored)
-    if settings.describe_fully:
-        scored, segments = _after_first_pass(pairs, settings, settings.describe_fully)
-    else:
-        segments = _segment_table(_with_coarse_segments(seeds, _refined(pairs, settings, settings.threads)))
-        scored = segments.assign(preset=settings.describe.computed_by)
+    scored, segments = _scored_segments(pairs, settings)
     return _match_table(scored, targets, corpus, settings), segments
+
+
+@holding_frames()
+def refine_pairs(queries: Queries, targets: Mapping[str, str], corpus: Corpus, settings: Settings) -> dict[str, Seed]:
+    """Sample -> its closest frames with one whole training video, refined as a search does it. Nothing is scanned."""
+    samples = _with_keyframes(replace(queries, features={"content": queries.features["content"].only([*targets])}), settings)
+    sources = videos_of(corpus, set(targets.values()), settings)
+    seeds = {(name, targets[name]): closest_keyframes(sample, sources[targets[name]]) for name, sample in samples.items()}
+    pairs = _Pairs(samples, sources, dict.fromkeys(samples, ()), targets, seeds, False, MIN_RESCORED_SCORE)
+    best = _scored_segments(pairs, settings)[0].drop_duplicates("query")
+    return {row.query: Seed(row.score, row.query_frame, row.reference_frame) for row in best.itertuples()}
+
+
+def _scored_segments(pairs: _Pairs, settings: Settings) -> tuple[pd.DataFrame, pd.DataFrame]:
+    """The two tables of _after_first_pass, with a first pass or without."""
+    if settings.describe_fully:
+        return _after_first_pass(pairs, settings, settings.describe_fully)
+    segments = _segment_table(_with_coarse_segments(pairs.seeds, _refined(pairs, settings, settings.threads)))
+    return segments.assign(preset=settings.describe.computed_by), segments
 
 
 def _after_first_pass(pairs: _Pairs, settings: Settings, describe_fully: Describer) -> tuple[pd.DataFrame, pd.DataFrame]:
@@ -321,7 +336,7 @@ def videos_of(corpus: Corpus, names: set[str], settings: Settings) -> dict[str, 
     for number in sorted({references.number_of(name) for name in names}):
         shard = references.shard(number)
         for name, recording in corpus.footage(names & shard.spans.keys()).items():
-            videos[name] = stored_video(shard, name, _as_in_corpus(recording, settings))
+            videos[name] = stored_video(shard, name, as_in_corpus(recording, settings))
     return videos
 
 
@@ -333,10 +348,10 @@ def _with_keyframes(queries: Queries, settings: Settings) -> dict[str, Features]
         if "box" in descriptors.rows:
             found[name] = stored_video(descriptors, name, recording)
         else:
-            found[name] = index_video(_as_in_corpus(recording, settings), settings.describe, sample=True)
+            found[name] = index_video(as_in_corpus(recording, settings), settings.describe, sample=True)
     return found
 
 
-def _as_in_corpus(recording: Recording, settings: Settings) -> Recording:
+def as_in_corpus(recording: Recording, settings: Settings) -> Recording:
     """Stored frames are compared at the size and the fit of the corpus."""
     return recording if recording.file else replace(recording, size=settings.size, fit=settings.fit)
