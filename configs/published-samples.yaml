@@ -29,11 +29,11 @@ models:
     label: GLOBER
     exclude: [latte-*, real-*]
 
-# The settings that `vidmem audit` chooses for these folders.
+# The settings that `vidmem audit` chooses for these folders, with more camera moves, so that Table 1 has pans.
 content: {threshold: calibrated}
 motion: {metric: cofs, threshold: calibrated}
 calibration: {otherwise: 0.5}
-controls: {clips: 3, twins: 3, candidates: 40, camera: 1, scenes: 1}
+controls: {clips: 3, twins: 3, candidates: 40, camera: 18, scenes: 1}
 
 obtain:
   ../data/real-sets/ucf/training: &fetch python benchmarks/repeat_figures.py ucf --only-fetch

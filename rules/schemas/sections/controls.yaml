@@ -28,7 +28,12 @@ properties:
     type: integer
     minimum: 1
     maximum: 100000
-  camera: {type: integer, minimum: 0, maximum: 100000, default: 45, description: Camera moves over photographs.}
+  camera:
+    description: Camera moves over photographs. From 10 on, a corpus without photographs gives frames of its videos.
+    type: integer
+    minimum: 0
+    maximum: 100000
+    default: 45
   scenes:
     description: >-
       Staged scenes over photographs. Half show a person walking. The rest are static, with noise, compression, a blinking
