@@ -12,7 +12,7 @@ include: "rules/library.smk"
 
 from vidmem._workflow.hooks.lifecycle import Hooks
 from vidmem._workflow.run.context import read_run
-from vidmem._workflow.run.targets import figure_files, outlived_figures, table_files
+from vidmem._workflow.run.targets import default_paper_files, figure_files, outlived_figures, paper_files, table_files
 from vidmem._workflow.snakemake_internals.invocation import Invocation
 
 # A configuration on the command line replaces this one. Snakemake's own option for that does not reach the jobs on a cluster,
@@ -45,6 +45,7 @@ include: "rules/controls.smk"
 include: "rules/index.smk"
 include: "rules/search.smk"
 include: "rules/slices.smk"
+include: "rules/pairs.smk"
 # 5. Scores: GSSCD, OFS-k with the natural motion filter, and InvMM; their thresholds; verified copies.
 include: "rules/baseline.smk"
 include: "rules/calibrate.smk"
@@ -64,6 +65,7 @@ include: "rules/train.smk"
 rule all:
     default_target: True
     input:
+        default_paper_files(this_run),
         table_files(audit),
         figure_files(audit),
         outlived_figures(audit),
@@ -77,14 +79,22 @@ rule all:
         hooks.trigger_of_audit,
 
 
+rule paper:
+    input:
+        paper_files(audit),
+        hooks.trigger_if_needed,
+
+
 rule tables:
     input:
+        default_paper_files(this_run),
         table_files(audit),
         hooks.trigger_if_needed,
 
 
 rule figures:
     input:
+        default_paper_files(this_run),
         figure_files(audit),
         outlived_figures(audit),
         hooks.trigger_if_needed,

@@ -74,6 +74,7 @@ rule search_real_motion:
         motion="results/{run}/data/corpus-{corpus}/shards-motion.json",
         background="results/{run}/background/{corpus}.parquet",
         scanned=lambda wildcards: scanned_motion(f"corpus-{wildcards.corpus}"),
+        partners=lambda wildcards: paired_motion(f"corpus-{wildcards.corpus}"),
     output:
         "results/{run}/negatives-motion/{corpus}/{part}.parquet",
     log:

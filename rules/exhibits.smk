@@ -42,7 +42,7 @@ for subject, files in FILES.items():
             f"{audit.root}/logs/show_{subject}.log",
         benchmark:
             f"{audit.root}/benchmarks/show_{subject}.tsv"
-        priority: 0 if subject in ("prompts", "validation", "labels", "regions") else FOR_PAGE
+        priority: 0 if subject in ("prompts", "validation", "labels", "regions", "paper") else FOR_PAGE
         conda:
             TORCH_ENVIRONMENT if subject == "inversion" else "../envs/media.yaml"
         threads: threads_of(f"show_{subject}")

@@ -125,6 +125,7 @@ rule compute_flow:
 use rule compute_flow as flow_videos with:
     wildcard_constraints:
         set=none_of([]) if audit.whole else one_of([]),
+        shard=rf"\d+|{one_of(audit.paired_shards)}",
 
 
 rule fit_background:

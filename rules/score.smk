@@ -43,6 +43,7 @@ rule score_clips:
         corpus_content=lambda wildcards: audit.corpus_list("content", audit.corpus_of(wildcards.set)),
         corpus_motion=lambda wildcards: audit.corpus_list("motion", audit.corpus_of(wildcards.set)),
         background=background_of_set,
+        partners=lambda wildcards: paired_motion(wildcards.set),
         content=collect("results/{{run}}/matches/{{set}}/{part}.content.parquet", part=audit.sample_shards),
         motion=collect("results/{{run}}/matches/{{set}}/{part}.motion.parquet", part=audit.sample_shards),
         regions=collect("results/{{run}}/regions/{{set}}/{part}.parquet", part=audit.region_shards),

@@ -79,7 +79,7 @@ rule search_controls:
         frames="results/{run}/data/controls-{corpus}/{part}.frames.npy",
         descriptors=multiext("results/{run}/data/controls-{corpus}/{part}.descriptors", ".npy", ".parquet"),
         flows=multiext("results/{run}/data/controls-{corpus}/{part}.flows", ".npy", ".parquet"),
-        scanned=["results/{run}/slices/controls-{corpus}/candidates.parquet"],
+        scanned=lambda wildcards: scanned_motion(f"controls-{wildcards.corpus}"),
         content="results/{run}/data/corpus-{corpus}/shards-content.json",
         motion="results/{run}/data/corpus-{corpus}/shards-motion.json",
         background="results/{run}/background/{corpus}.parquet",

@@ -7,6 +7,7 @@ import pandas as pd
 from vidmem._base.hashes import hash_file
 from vidmem._base.logs import start_logging
 from vidmem._base.store import save_csv, save_text
+from vidmem._config.coverage import has_only_pairs
 from vidmem._datasets.arrays.range_words import range_in_words, range_of_item
 from vidmem._datasets.whole_file import item_of_file
 from vidmem._metrics.registry import KINDS
@@ -32,6 +33,8 @@ def find(path: Path, run: Run, weights, threads: int) -> None:
         found.append(rows)
     measured = (run.table(name, keep_default_na=True) for name in ("calibration", "table2_memorization"))
     notes = [*part_warnings(run), *calibrated(*measured, {kind: run.settings[kind]["metric"] for kind in KINDS}), *LIMITS]
+    if has_only_pairs(run.settings["motion"]):
+        notes.insert(0, "By motion, only the videos of this audit's pairs, baseline and controls were searched.")
     if value_range := range_of_item(item_of_file(path, run.settings.get("clip_levels", "auto"))):
         notes.insert(0, f"The array was read as {range_in_words(value_range)} (--levels).")
     table, page = pd.concat(found, ignore_index=True), run.root / "find" / f"{hash_file(path)[:12]}.html"

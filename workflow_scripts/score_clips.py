@@ -10,6 +10,7 @@ from vidmem._calibrate.thresholds import load_in_force, thresholds_of
 from vidmem._extract.clip_features import listed_features
 from vidmem._metrics.motion_comparison import MotionComparison
 from vidmem._pipeline.score import best_scores, limits_of, with_target_scores
+from vidmem._search.pairing import partners_of
 
 
 def score_clips(inputs, corpus: str, metrics: list[str], motion: dict, destination: Path) -> None:
@@ -23,6 +24,9 @@ def score_clips(inputs, corpus: str, metrics: list[str], motion: dict, destinati
     features = partial(features_of, "own"), partial(features_of, "corpus")
     comparison = MotionComparison.of(motion, inputs.background)
     scores = best_scores(clips, matches.values(), limits)
+    if pairs := getattr(inputs, "partners", []):  # another video of its caption must not give a sample a second score
+        partners = clips["clip_id"].map(partners_of(load_tables(pairs))).where(clips["target"] != "")
+        clips = clips.assign(target=clips["target"].mask(partners.notna(), partners))
     scores = with_target_scores(scores, clips, matches["content"], features, comparison, limits)
     LOGGER.info("%d scores of %d clips", len(scores), len(clips))
     save_table(destination, scores)

@@ -35,7 +35,8 @@ THRESHOLDS = below("thresholds.json")
 BACKGROUNDS = below(*(f"background/{corpus}.parquet" for corpus in audit.audited))
 VALIDATED = scores_of(*(f"validation-{corpus}" for corpus in audit.audited))
 CALIBRATED = scores_of(*(f"calibration-{corpus}" for corpus in audit.audited))
-CONTROLS = [f"controls-{corpus}" for corpus in audit.audited] if audit.region_shards else []
+_ALL_CONTROLS = [f"controls-{corpus}" for corpus in audit.audited]
+CONTROLS = _ALL_CONTROLS if audit.region_shards else []
 LABELLED = audit.labelled if audit.label_files else []
 MITIGATED = [f"generated-{mitigation['model']}" for mitigation in audit.mitigations.values()]
 MITIGATED += [f"mitigated-{name}" for name in audit.mitigations]
@@ -101,6 +102,11 @@ FILES = {
         *below(*(f"inversion/{name}/{kind}.parquet" for name in audit.inversions for kind in ("membership", "chance"))),
         *audit.lists("frames", [f"corpus-{name}" for name in audit.inverted]),
     ],
+    "paper": [
+        *below(*(f"pairs/{name}.parquet" for name in GENERATED)),
+        *(path for kind in ("frames", *KINDS) for path in audit.lists(kind, GENERATED + REAL + _ALL_CONTROLS)),
+        *parts_of("data", GUIDED, "guidance.parquet", "clips.parquet"),
+    ],
 }
 """Subject of exhibits -> the files that it is made from."""
 JUDGED = ["models", "content", "motion", "regions", "interval", "seed"]
@@ -116,12 +122,18 @@ SECTIONS = {
     "detection": [*JUDGED, "detection"],
     "mitigation": [*JUDGED, "mitigations"],
     "inversion": ["inversions", "corpora", "interval", "seed"],
+    "paper": ["models", "corpora", "controls", "labels", "interval", "seed"],
 }
 """Subject -> the sections of the configuration that it reads; JUDGED for the others."""
 
 
 def exhibits_of(subject):
     """Tables and figures of a subject, with what a report says of each."""
+    if subject == "paper":
+        return [
+            in_report(f"paper/{name}", entry.caption, "The video paper", exhibit=entry.number, what=entry.what)
+            for name, entry in exhibits.PAPER.items()
+        ]
     kinds = (("tables", "csv", exhibits.TABLES), ("figures", "png", exhibits.FIGURES))
     return [
         in_report(f"{folder}/{name}.{ending}", entry.caption, folder.capitalize(), exhibit=entry.number, what=entry.what)

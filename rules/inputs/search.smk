@@ -36,12 +36,25 @@ def searched_motion(wildcards):
     excerpts = [f"{audit.root}/data/{wildcards.set}/excerpts.parquet"] if cut else []
     frames = frames_of_shard(wildcards) if has_first_pass(config) and not cut else []
     others = {"background": background_of_set(wildcards), "excerpts": excerpts, "frames": frames}
-    return searched_files(wildcards, "motion") | others | {"scanned": scanned_motion(wildcards.set)}
+    candidates = {"scanned": scanned_motion(wildcards.set), "partners": paired_motion(wildcards.set)}
+    return searched_files(wildcards, "motion") | others | candidates
+
+
+def paired_motion(name):
+    """Path of the pairs of a set, if its motion is compared in these alone; else []."""
+    return [f"{audit.root}/pairs/{name}.parquet"] if audit.only_pairs else []
+
+
+def pairs_of_corpus(wildcards):
+    """Paths of the pairs of all samples that are compared with a corpus."""
+    sets = [*(f"generated-{name}" for name in audit.models), *(f"mitigated-{name}" for name in audit.mitigations)]
+    return [path for name in sets if audit.corpus_of(name) == wildcards.corpus for path in paired_motion(name)]
 
 
 def scanned_motion(name):
     """Path of the candidates that the slices of a large corpus have for a set; [] for a small corpus."""
-    return [f"{audit.root}/slices/{name}/candidates.parquet"] if audit.is_large(audit.corpus_of(name)) else []
+    is_sliced = audit.is_large(audit.corpus_of(name)) and not audit.only_pairs
+    return [f"{audit.root}/slices/{name}/candidates.parquet"] if is_sliced else []
 
 
 def scanned_slices(wildcards):

@@ -476,7 +476,7 @@ $defs:
       share:
         $ref: "#/$defs/share"
         description: >-
-          The papers' rate by score, as in Table 2: the prompts that reach the threshold, copies or not. The gate compares it.
+          The rate by score, as in our Table 2: the prompts that reach the threshold, copies or not. The gate compares it.
           The answer rests on `rests_on`.
       low: {$ref: "#/$defs/share"}
       high: {$ref: "#/$defs/share"}

@@ -15,13 +15,13 @@ import yaml
 
 from forked_snakemake import start_snakemake
 from vidmem._config.paths import Origin, resolve_paths
-from vidmem._report.exhibits.catalogue import TABLES
+from vidmem._report.exhibits.catalogue import PAPER, TABLES
 
 ROOT = Path(__file__).resolve().parents[2]
 SMOKE = ("--configfile", "tests/config/smoke.yaml")
 STAGES = {
     rule: path.stem for path in (ROOT / "rules").glob("*.smk") for rule in re.findall(r"^rule (\w+):", path.read_text(), re.M)
-} | {f"show_{entry.subject}": "exhibits" for entry in TABLES.values()}
+} | {f"show_{entry.subject}": "exhibits" for entry in (TABLES | PAPER).values()}
 
 
 def exhibits(folder: Path, run: str) -> dict[str, bytes]:

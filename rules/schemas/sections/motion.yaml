@@ -12,6 +12,12 @@ properties:
       Metric of the verdict. cofs compensates camera motion, compares whole segments at any speed, and finds the most real
       copies. wofs_k is ofs_k without the motion common to all clips.
   k: {type: integer, minimum: 1, maximum: 64, default: 3, description: Consecutive frame pairs per window.}
+  search:
+    expert: true
+    description: >-
+      pairs compares the motion of a sample with one training video, and computes flow only where it is needed. It takes
+      coverage: whole. By default, the whole corpus is searched.
+    enum: [corpus, pairs]
   cosine:
     expert: true
     description: >-

@@ -44,7 +44,7 @@ def controls_of(
         part: number of the shard, and number of shards.
         whole: flow.grid and motion.k for a corpus of whole videos; nothing for windows.
     """
-    shards = ClipShards.listed(flows)
+    shards = ClipShards.listed(frames)
     if whole:
         # Room for k frame pairs at double speed, and no more, because every frame of a control is embedded.
         length = min(corpus["frames"], max(8, 2 * whole["k"] + 2))
@@ -68,6 +68,17 @@ def _candidates(shards: ClipShards, controls: Mapping, *columns: str) -> Iterato
         yield chosen[["clip_id", *columns]]
 
 
+def _ids(shards: ClipShards, controls: Mapping, are_videos: bool) -> Iterator[str]:
+    for clips in _candidates(shards, controls, "fps"):
+        yield from clips.loc[(clips["fps"] > 0) == are_videos, "clip_id"].tolist()
+
+
+def control_videos(shards: ClipShards, controls: Mapping, seed: int) -> list[str]:
+    """The ids of the whole videos that controls may be made of, and whose flow they need."""
+    count = max(controls["clips"], controls["twins"], controls.get("candidates", 0))
+    return choose_negatives(_ids(shards, controls, are_videos=True), count, seed)
+
+
 def _with_magnitudes(shards: ClipShards, flows: str, controls: Mapping) -> Iterator[pd.DataFrame]:
     """What the plan needs to know of each window, in parts."""
     row_tables = load_shards(flows)["pairs"]
@@ -87,14 +98,9 @@ def _of_excerpts(
     shards: ClipShards, listed: str, name: str, frames: int, controls: Mapping, grid: int, seed: int, part: tuple[int, int]
 ) -> Iterator[tuple[dict, np.ndarray]]:
     """Controls of so many frames of whole videos, and then their origins."""
-
-    def ids(are_videos: bool) -> Iterator[str]:
-        for clips in _candidates(shards, controls, "fps"):
-            yield from clips.loc[(clips["fps"] > 0) == are_videos, "clip_id"].tolist()
-
     most = max(controls["clips"], controls["twins"])
-    drawn = choose_negatives(ids(are_videos=True), max(most, controls.get("candidates", 0)), seed)
-    images = choose_negatives(ids(are_videos=False), MAX_IMAGES, seed)
+    drawn = control_videos(shards, controls, seed)
+    images = choose_negatives(_ids(shards, controls, are_videos=False), MAX_IMAGES, seed)
     clips = shards.rows([*drawn, *images]).set_index("clip_id", drop=False)
     found = ((one, Recording.of_provenance(clips.at[one, "provenance"])) for one in (*drawn, *images))
     videos = {clip_id: video for clip_id, video in found if video}

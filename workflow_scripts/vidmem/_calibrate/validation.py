@@ -61,8 +61,7 @@ def pair_scores(
         Table of COLUMNS.
     """
     corpus, controls = descriptors
-    magnitude = flows[0].rows.groupby("clip_id")["magnitude"].mean()
-    movers = [clip_id for clip_id in sampled if magnitude.get(clip_id, 0.0) >= moving and clip_id in flows[0].spans]
+    movers = moving_clips(sampled, flows[0], moving)
     pairs = known_pairs(controls.clips, sampled, movers, seed)
     names = sorted(set(pairs["first"]) | set(pairs["second"]))
     vectors = _vectors(descriptors, names)
@@ -78,6 +77,12 @@ def pair_scores(
         tables.append(region_values(pairs, looked_up, compared, preset))
     LOGGER.info("%d pairs, %d clips move", len(pairs), len(movers))
     return pd.concat(tables, ignore_index=True)
+
+
+def moving_clips(clip_ids: Sequence[str], flows: ClipFeatures, moving: float) -> list[str]:
+    """Those of some clips whose flow has at least the mean magnitude `moving`."""
+    magnitude = flows.rows.groupby("clip_id")["magnitude"].mean()
+    return [clip_id for clip_id in clip_ids if magnitude.get(clip_id, 0.0) >= moving and clip_id in flows.spans]
 
 
 class RegionPairs(NamedTuple):

@@ -25,7 +25,7 @@ from .._base.code_location import workflow_folder
 from .._base.levels import SIDE_OPTIONS, option_text
 from .._base.machine.faults import MachineError
 from .._base.machine.system import WINDOWS, as_typed, relative
-from .._config.first_look import BRIEF
+from .._config.first_look import BRIEF, is_of_folders
 from .._config.strict_yaml import read_strictly
 from .._follow.stopping import Stop
 from .._workflow.setup.folder_options import OF_MODEL, READING
@@ -291,7 +291,7 @@ def _with_labels(given: Namespace, file: Path) -> list[str]:
 
     from .._workflow.setup.folder_audit import checked_labels, labels_section
 
-    if file.name in ("audit.yaml", "duplicates.yaml") and file.parent.parent.name == "results":
+    if is_of_folders(file):
         stored = {key: value for key, value in read_strictly(file).items() if key != "labels"}
         file.write_text(yaml.safe_dump(stored | labels_section(given, {}, file), sort_keys=False), encoding="utf-8")
         return []

@@ -10,7 +10,7 @@ from functools import cached_property
 from pathlib import Path
 
 from .._compat.formats import measured
-from .coverage import is_whole, searched_corpora
+from .coverage import has_only_pairs, is_whole, searched_corpora
 from .first_pass import stored_estimator, stored_preset
 from .schema import Config
 from .sharding import SHARDING, CorpusSize, sharding_of
@@ -71,6 +71,8 @@ The recipes that look like digests are digests of the code at the time they beca
 """
 FLOW_FOLLOWS = "VIDMEM_FLOW_FOLLOWS"
 """Variable by which a run tells its jobs that it will compute flow. A parameter would rerun them when the target changes."""
+PAIRED = "paired-"
+"""Start of the names of the shards that hold the flow of a corpus, where only its paired videos have any."""
 PLAYED = 4
 """Playable clips of a model: its best matches."""
 CALIBRATED = "calibrated"
@@ -120,6 +122,8 @@ class Audit:
         shards: numbers of the shards of the corpus that has the most, as text; see shards_of.
         sample_shards: numbers of the shards of every set that is no corpus, as text.
         region_shards: the same where regions are looked up; else none.
+        only_pairs: whether motion is compared in pairs alone.
+        paired_shards: names of the shards of a corpus's paired videos.
     """
 
     def __init__(self, config: Config):
@@ -147,6 +151,8 @@ class Audit:
         self.shards = [str(shard) for shard in range(config["shards"])]
         self.sample_shards = [str(shard) for shard in range(config["sample_shards"])]
         self.region_shards = self.sample_shards if "regions" in self.kinds else []
+        self.only_pairs = has_only_pairs(config["motion"])
+        self.paired_shards = [PAIRED + shard for shard in self.sample_shards]
 
     # What is computed, and with which keys and weights.
 
@@ -284,9 +290,11 @@ class Audit:
         """Number of the shards of a corpus."""
         return sharding_of(self.config, corpus).shards
 
-    def shards_of(self, clips: str) -> list[str]:
-        """Numbers of the shards of a set of clips, as text."""
+    def shards_of(self, clips: str, kind: str = "content") -> list[str]:
+        """Names of the shards in which a set of clips has one kind of features. Most are numbers."""
         role, _, name = clips.partition("-")
+        if role == "corpus" and kind == "motion" and self.only_pairs:
+            return self.paired_shards
         return [str(shard) for shard in range(self.shard_count(name))] if role == "corpus" else self.sample_shards
 
     def slices_of(self, corpus: str) -> list[str]:
@@ -303,9 +311,9 @@ class Audit:
 
     # Files.
 
-    def stems(self, sets: Iterable[str]) -> list[str]:
+    def stems(self, sets: Iterable[str], kind: str = "content") -> list[str]:
         """Paths of the shards of sets without the endings of their files, set by set, shard by shard."""
-        return [f"{self.root}/data/{name}/{shard}" for name in sets for shard in self.shards_of(name)]
+        return [f"{self.root}/data/{name}/{shard}" for name in sets for shard in self.shards_of(name, kind)]
 
     def lists(self, kind: str, sets: Iterable[str]) -> list[str]:
         """Paths of the lists of shards of sets. A job that reads whole sets takes one list a set, not one file a shard."""
@@ -317,7 +325,7 @@ class Audit:
 
     def listed_shards(self, clips: str, kind: str) -> dict[str, list[str]]:
         """Files of a list of shards, by the name of their group. The group of frames is empty where none are stored."""
-        stems, streamed = self.stems([clips]), clips in self.unstored
+        stems, streamed = self.stems([clips], kind), clips in self.unstored
         if self.whole and kind == "motion":  # these flows are pooled
             ends = LISTED_SHARDS[kind] | {"pooled": "flows.npy"}
             return {name: [f"{stem}.{end}" for stem in stems] for name, end in ends.items()}
@@ -338,7 +346,7 @@ class Audit:
             part: number of the part, from 0.
             kind: one of FEATURES.
         """
-        shards = self.shards_of(clips)[part :: len(self.sample_shards)]
+        shards = self.shards_of(clips, kind)[part :: len(self.sample_shards)]
         stems, features = [f"{self.root}/data/{clips}/{shard}" for shard in shards], FEATURES[kind]
         return {
             "query_clips": [f"{stem}.clips.parquet" for stem in stems],
@@ -354,7 +362,9 @@ class Audit:
 
         Motion never does in a large corpus: its index would not fit, and the unfiltered scan makes the same products anyway.
         """
-        return self.config["search"]["method"] == "index" and not (kind == "motion" and self.is_large(corpus))
+        if kind == "motion" and (self.only_pairs or self.is_large(corpus)):
+            return False
+        return self.config["search"]["method"] == "index"
 
     @cached_property
     def indexes(self) -> list[str]:
@@ -422,6 +432,8 @@ class Audit:
             "list_negatives": self.negative_files,
             "curate_prompts": self.prompt_lists,
             "show_labels": self.label_files,
+            "show_paper": self.label_files,
+            "list_paired_videos": self.label_files,
             "write_duplicates": self.label_files,
             "write_content": self.label_files,
             "decide": self.label_files,

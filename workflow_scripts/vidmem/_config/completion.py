@@ -12,7 +12,7 @@ from typing import Any
 
 from ..errors import VidmemError
 from .checks import check_against, check_finite, check_keys, check_reading, check_references, check_sources
-from .coverage import is_whole, searched_corpora
+from .coverage import has_only_pairs, is_whole, searched_corpora
 from .first_pass import settle_first_pass
 from .model_locations import parts_of
 from .schema import Config, explain_violation, fill_defaults
@@ -72,6 +72,7 @@ def complete_config(
             # The model did not generate the frames that it was given.
             model["drop_frames"] = model.get("given_frames", 1) * (model["first_frame"] is not None)
     _follow_coverage(completed, config)
+    _without_idle_keys(completed)
     settle_first_pass(completed, stated)
     _follow_families(completed, config, official_call)
     _follow_corpora(completed, config)
@@ -113,6 +114,15 @@ def _name_static(config: Config) -> None:
     """NaturalMotionFilter calls the area 'static'."""
     natural = config["motion"]["filter"]
     config["motion"]["filter"] = {"static": natural.pop("static_area")} | natural
+
+
+def _without_idle_keys(config: Config) -> None:
+    """Drop the optional keys of `motion` that change nothing, so that equal methods have equal definitions in a verdict."""
+    motion = config["motion"]
+    if not (has_only_pairs(motion) and is_whole(config)):
+        motion.pop("search", None)
+    if not motion["filter"].get("per_frame"):
+        motion["filter"].pop("per_frame", None)
 
 
 def _follow_coverage(config: Config, given: Config) -> None:

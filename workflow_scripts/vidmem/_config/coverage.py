@@ -25,3 +25,8 @@ def is_whole(config: Mapping[str, Any]) -> bool:
 def searched_corpora(config: Mapping[str, Any]) -> list[str]:
     """Names of the corpora that are searched: for the samples of a model, or for duplicates."""
     return sorted({model["corpus"] for model in config["models"].values()} | {config.get("duplicates", "")} - {""})
+
+
+def has_only_pairs(motion: Mapping[str, Any]) -> bool:
+    """Whether a section `motion`, or a verdict's definition of it, compares pairs alone and scans no corpus."""
+    return motion.get("search") == "pairs"

@@ -37,3 +37,9 @@ def configurations(words: Sequence[str]) -> list[Path]:
         if word in OPTIONS:
             named += takewhile(lambda after: not after.startswith("-"), words[place + 1 :])
     return [path for path in map(Path, named or ["config.yaml"]) if path.is_file()]
+
+
+def is_of_folders(configuration: Path | str) -> bool:
+    """Whether the command `vidmem` has written this file for the user's folders."""
+    file = Path(configuration)
+    return file.name in ("audit.yaml", "duplicates.yaml") and file.parent.parent.name == "results"

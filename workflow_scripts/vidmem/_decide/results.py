@@ -148,7 +148,8 @@ class Results:
     def clip_shards(self, clips: str) -> ClipShards:
         """Clip table of a set, as a stream or by id."""
         if clips not in self._clip_shards:
-            self._clip_shards[clips] = ClipShards.listed(self.files(f"data/{clips}/shards-*.json")[0])
+            lists = self.files(f"data/{clips}/shards-*.json")  # that of the flows may have only the paired videos
+            self._clip_shards[clips] = ClipShards.listed(min(lists, key=lambda path: path.endswith("motion.json")))
         return self._clip_shards[clips]
 
     def clips(self, clips: str) -> pd.DataFrame:

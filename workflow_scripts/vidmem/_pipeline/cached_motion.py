@@ -48,7 +48,7 @@ class CachedMotionSearch:
         rule = comparison.rule_of(metric)
         method = metric.name, repr(rule), comparison.preset(metric, ""), partial(encoder_key, rule.encoder)
         entry = Entry(lambda: self._corpus_hash, method, partial(_hash_of, flows, names), are_real, self._settings.search.top_k)
-        is_cached = not scan_plan().is_large  # the key alone would read all flows
+        is_cached = not scan_plan().is_large and scan_plan().partners is None  # the key alone would read all flows
         if is_cached and (stored := entry.load()):
             return pd.DataFrame(stored)
 

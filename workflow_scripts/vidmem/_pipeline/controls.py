@@ -8,7 +8,7 @@ from .._base.clip_table import usable
 from .._base.store import stacked
 from .._calibrate.control_plan import STAGED
 from .._calibrate.control_sets import apart
-from .._search.scan_plan import scan_plan
+from .._search.scan_plan import scan_plan, scanning
 from .cached_motion import CachedMotionSearch
 from .records import Corpus, Queries, Settings
 from .search import search
@@ -37,4 +37,6 @@ def controls_by_motion(corpus: Corpus, controls: Queries, settings: Settings) ->
     _, copies = apart(controls.features["motion"])
     names = sorted(usable(copies.clips)["clip_id"])
     cached = CachedMotionSearch(corpus, settings)
-    return [cached.of_controls(metric, controls, names) for metric in corpus.comparison.metrics]
+    origins = dict(zip(copies.clips["clip_id"], copies.clips["origin"])) if settings.only_pairs else None
+    with scanning(scan_plan()._replace(partners=origins)):
+        return [cached.of_controls(metric, controls, names) for metric in corpus.comparison.metrics]

@@ -25,6 +25,7 @@ from .._base.job_recipes import job_recipe
 from .._base.logs import LOGGER
 from .._base.machine.faults import suppress_file_faults
 from .._base.plugins import LAYOUT_GROUP, digest_plugin
+from .._config.audit import PAIRED
 from .._datasets.items.item import Item, file_state
 from .._datasets.items.places import files_of
 from .._datasets.listing import folder_state
@@ -71,13 +72,23 @@ class ShardJob:
         """The job of the object `snakemake` of a script."""
         method = {name: value for name, value in job.params.items() if name not in _OF_THE_LISTING}
         clips = job.input.get("clips")
-        return cls(
+        own = cls(
             folder=Path(job.output[0]).parents[2] / "extracted" / f"corpus-{corpus}",
-            shard=int(job.wildcards.shard),
+            shard=int(job.wildcards.shard.removeprefix(PAIRED)),
             shards=shards,
             method=json.dumps(method, sort_keys=True),
             recipe=job_recipe(job.params, Path(job.log[0])) + (recipe_of(clips) if clips else ""),
             may_grow=any("fraction" in source for source in job.config["corpora"][corpus]["sources"]),
+        )
+        if not job.wildcards.shard.startswith(PAIRED):
+            return own
+        # The paired videos are listed again with every new model or label, and most of them stay.
+        return replace(
+            own,
+            folder=own.folder.with_name(f"{PAIRED}{corpus}"),
+            shards=job.config["sample_shards"],
+            recipe=f"{own.recipe} {os.stat(clips).st_mtime_ns}",
+            may_grow=True,
         )
 
 

@@ -12,6 +12,7 @@ from .._base.job_recipes import job_recipe
 from .._base.store import load_table
 from .._config.audit import Audit
 from .._search.motion_slices import ScannedCandidates
+from .._search.pairing import partners_of
 from .._search.scan_plan import ScanPlan, scanning
 
 
@@ -24,6 +25,9 @@ def scans_of(job: Any) -> Iterator[None]:
     folder = Path(job.log[0]).with_suffix(".scans")
     scanned = job.input.get("scanned")
     motion = ScannedCandidates(load_table(scanned[0])) if scanned else None
-    with scanning(ScanPlan(is_large, job.threads if is_large else 1, folder, job_recipe(job.params, Path(job.log[0])), motion)):
+    pairs = job.input.get("partners")
+    partners = partners_of(load_table(pairs[0])) if pairs else None
+    code = job_recipe(job.params, Path(job.log[0]))
+    with scanning(ScanPlan(is_large, job.threads if is_large else 1, folder, code, motion, partners)):
         yield
     shutil.rmtree(folder, ignore_errors=True)

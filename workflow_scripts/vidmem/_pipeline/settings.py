@@ -42,6 +42,7 @@ def settings_of(
         fit=max(fits, key=fits.count),
         longest_s=float(config.get("longest_video_s", LONGEST_VIDEO_S)),
         first_pass=has_first_pass(config),
+        only_pairs=audit.only_pairs,
         describe=describer(stored_preset),
         describe_fully=describer(preset) if preset != stored_preset else None,
         flow=section_of(Flow, audit.stored_flow),

@@ -9,7 +9,7 @@ import pandas as pd
 from .._base.clip_shards import ClipShards
 from .._calibrate.control_sets import apart
 from .._calibrate.validation import RegionPairs, pair_scores, sample_clips
-from .._extract.clip_features import ClipFeatures, listed_clips, listed_features
+from .._extract.clip_features import ClipFeatures, listed_features
 from .._metrics.motion_comparison import MotionComparison
 
 
@@ -28,22 +28,25 @@ def validation_scores(
         moving: the key controls.moving.
         whole, regions_with_regions: see Settings and Corpus.
     """
-    sampled = sample_clips(ClipShards.listed(lists["content"][0]), seed)
-    controls = listed_clips(lists["content"][1])
-    chosen = {*sampled, *controls["origin"], *controls["picture"]}
-
-    def features(kind: str, listed_as: str) -> tuple[ClipFeatures, ClipFeatures]:
-        of_corpus, of_controls = lists[kind]
-        return listed_features(of_corpus, listed_as, chosen), listed_features(of_controls, listed_as)
-
-    descriptors = features("content", "content")
-    flows = features("motion", "motion")
-    if whole:  # an excerpt stands for each video
-        descriptors = apart(descriptors[1])
-        flows = apart(flows[1])
-        sampled = sample_clips(descriptors[0].clips, seed)
+    sampled, features = controlled_features(lists, seed, whole)
     regions = None
     if "regions" in lists:
-        asked = features("regions", "content")
-        regions = RegionPairs(asked, asked if regions_with_regions else descriptors)
-    return pair_scores(sampled, descriptors, flows, regions, comparison, moving, seed)
+        regions = RegionPairs(features["regions"], features["regions" if regions_with_regions else "content"])
+    return pair_scores(sampled, features["content"], features["motion"], regions, comparison, moving, seed)
+
+
+def controlled_features(
+    lists: Mapping[str, tuple[str, str]], seed: int, whole: bool
+) -> tuple[list[str], dict[str, tuple[ClipFeatures, ClipFeatures]]]:
+    """The real clips that form unrelated pairs; and by kind, the features of the real clips and those of the controls."""
+    listed_as = {kind: "motion" if kind == "motion" else "content" for kind in lists}
+    controls = {kind: listed_features(paths[1], listed_as[kind]) for kind, paths in lists.items()}
+    if whole:  # an excerpt stands for each video
+        features = {kind: apart(own) for kind, own in controls.items()}
+        return sample_clips(features["content"][0].clips, seed), features
+    sampled = sample_clips(ClipShards.listed(lists["content"][0]), seed)
+    plan = controls["content"].clips
+    chosen = {*sampled, *plan["origin"], *plan["picture"]}
+    return sampled, {
+        kind: (listed_features(paths[0], listed_as[kind], chosen), controls[kind]) for kind, paths in lists.items()
+    }

@@ -15,6 +15,7 @@ from .._base.clip_table import REFERENCE_SPLITS
 from .._base.packed import PackedSort
 from .._base.shards import load_shards
 from .._base.store import append_csv, save_table_parts, stacked, writing
+from .._config.coverage import has_only_pairs
 from .._datasets.samples.provenance import file_of
 from .._datasets.side_rows import is_clip
 from .._decide.results import Results
@@ -89,6 +90,11 @@ def _items_by_shard(run: Results, corpus: str, scored: set[str]) -> Iterator[pd.
     """Yield a table of _training_items for each shard. `scored` has the ids of the clips with a match by motion."""
     motion = run.settings["motion"]
     rule = MotionRule(motion["k"], filter=verdict_filter(motion))
+    if has_only_pairs(motion):
+        for part in run.clip_shards(f"corpus-{corpus}").each():
+            reason = "no score, because a sample's motion was compared with its paired video alone"
+            yield _training_items(part[is_clip(part)], dict.fromkeys(part["clip_id"], reason))
+        return
     files = load_shards(run.file(f"data/corpus-{corpus}/shards-motion.json"))
     for clips, array, measures in zip(files["clips"], files["flows"], files["pairs"], strict=True):
         flows = open_features(clips, array, measures, verify=False)  # most filters read no flow field

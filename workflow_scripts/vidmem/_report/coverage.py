@@ -16,7 +16,7 @@ from .._base.machine.faults import raise_if_machine_fault, suppress_file_faults
 from .._base.shards import load_shards
 from .._base.store import load_table, stacked
 from .._calibrate.calibration import FLOOR
-from .._config.coverage import is_whole, why_not_whole
+from .._config.coverage import has_only_pairs, is_whole, why_not_whole
 from .._config.first_pass import has_first_pass, stored_estimator, stored_preset
 from .._datasets.folders.embedding_files import EMBEDDED_IMAGES
 from .._datasets.folders.logged_samples import EVENT_FILES
@@ -97,18 +97,21 @@ def _of_videos(run: Results, name: str, corpus: str, splits: Sequence[str] = ())
     """Coverage of the clips of a set that were read whole, from the given splits or from all."""
     shards = run.clip_shards(name)
     has_motion = is_whole(run.settings) and run.settings["corpora"][corpus]["frames"] > 1
-    row_tables = load_shards(*run.files(f"data/{name}/shards-motion.json")).get("pairs") if has_motion else None
+    flows = load_shards(*run.files(f"data/{name}/shards-motion.json")) if has_motion else {}
+    of_pairs = _flow_counts(flows, range(len(flows["clips"]))) if flows and has_only_pairs(run.settings["motion"]) else None
     videos = CoveredVideos()
     for batch, clips in zip(shards.batches, shards.each("clip_id", "split", "status", "count", "fps", "provenance")):
-        n_flows = _flow_counts(row_tables[number] for number in batch) if row_tables else None
+        n_flows = _flow_counts(flows, batch) if flows and of_pairs is None else of_pairs
         videos.add(clips, is_usable(clips) & (clips["split"].isin(splits) if splits else True), n_flows)
     return videos
 
 
-def _flow_counts(row_tables: Iterable[str]) -> dict[str, int]:
+def _flow_counts(files: Mapping[str, Sequence[str]], shards: Iterable[int]) -> dict[str, int]:
+    """Each clip of some shards in a list of flows -> the number of its flow fields."""
     counts: dict[str, int] = {}
-    for path in row_tables:
-        counts |= load_table(path, ["clip_id"])["clip_id"].value_counts(sort=False).to_dict()
+    for number in shards:
+        counts |= dict.fromkeys(load_table(files["clips"][number], ["clip_id"])["clip_id"].tolist(), 0)
+        counts |= load_table(files["pairs"][number], ["clip_id"])["clip_id"].value_counts(sort=False).to_dict()
     return counts
 
 

@@ -33,15 +33,15 @@ class CoveredVideos:
 
         Args:
             is_compared: whether each row is of this side. The others count only for the hash.
-            n_flows: clip id -> its flow fields; None if no flow is due yet.
+            n_flows: each clip whose flow is due -> its flow fields; None if none is due yet.
         """
         columns = (clips[name].tolist() for name in ("clip_id", "provenance", "count", "fps"))
         for counts, clip_id, provenance, n_frames, fps in zip(is_compared.tolist(), *columns):
             about = json.loads(provenance)
             if recording := about.get("recording"):
                 self._fingerprints.extend([recording.get("fingerprint", "")])
-                if counts and n_flows is not None:  # the file may have been gone or changed when its flow was due
-                    self._n_without_motion += n_flows.get(clip_id, 0) < recording["frames"] - 1
+                if counts and n_flows and clip_id in n_flows:  # the file may have been gone or changed when its flow was due
+                    self._n_without_motion += n_flows[clip_id] < recording["frames"] - 1
             if counts and fps > 0:
                 held = (n_frames > 1) * n_frames / fps
                 own = about.get("seconds", {"compared": held, "present": held, "lost": 0.0, "why": ""})

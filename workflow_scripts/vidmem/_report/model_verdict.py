@@ -1,4 +1,4 @@
-"""The verdict on one model: its answers, read from the table of findings, beside the papers' rates by score."""
+"""The verdict on one model: its answers, read from the table of findings, beside the rates by score."""
 
 from __future__ import annotations
 
@@ -14,6 +14,7 @@ from .._base.clip_table import is_usable
 from .._base.statistics import Interval, IntervalRule
 from .._calibrate.thresholds import Threshold
 from .._config.audit import CALIBRATED, is_prompted
+from .._config.coverage import has_only_pairs
 from .._decide.answers import UNDEFINED, AnswerRule, Floor, lacking_parts
 from .._decide.evidence import Evidence, Rate
 from .._decide.rules import Answer, Circumstances, above_benchmark, answer
@@ -27,7 +28,7 @@ from .clip_counts import count_unusable
 from .corpus_counts import CorpusCounts
 from .digests import digest_of_clips, samples_identity
 from .first_frame_matches import first_frame_key
-from .phrases import lost_seconds, searched_share, unread, unread_files, unsplit_files
+from .phrases import ONLY_PAIRS, lost_seconds, searched_share, unread, unread_files, unsplit_files
 from .rate_tables import HELD_OUT
 
 NO_REGIONS = "the model is conditioned on frames, whose regions always match"
@@ -44,7 +45,7 @@ class ModelResults:
         findings, real_findings: the tables of findings on the samples and on the real items of the corpus.
         is_verified: whether the verifier has looked at the samples.
         scores: the model's table of scores.
-        shares: Table 2, which has the papers' rates by score.
+        shares: Table 2, which has the rates by score.
         regions: its matching regions; None where regions are not looked up.
         coverage: that key of its verdict; {} if it is not known.
         doubt: why its samples may be broken; '' for no doubt.
@@ -143,6 +144,9 @@ def _kind_verdict(kind: str, results: ModelResults) -> dict[str, Any]:
     if found.word != UNDEFINED and "part" in results.coverage:
         verdict["reason"] += f"; only {searched_share(results.coverage['part'])} was searched"
         verdict["text"] = f"In the searched part alone: {verdict['text']}"  # a bound on the rate holds for nothing else
+    if has_only_pairs(verdict["definition"]):
+        verdict["reason"] += "; only pairs were compared, and nothing else was searched"
+        verdict["text"] += f" {ONLY_PAIRS}"
     verdict["difference"] = _difference(evidence, found, results)
     verdict["tries"] = _tries(kind, results)
     verdict["n_scored"] = int(rows_of_table2(results.name, results.shares)[0][f"{kind}_scored"])
@@ -237,7 +241,7 @@ def _place_of_region(match: Mapping[str, Any], results: ModelResults) -> dict[st
     return region_place(region, results.training_by_id.loc[match["training"]], results.samples_by_id.loc[match["generated"]])
 
 
-# The papers' rates by score. They count prompts, and know neither the verifier nor templates. The gate compares them.
+# The rates by score. They count prompts, and know neither the verifier nor templates. The gate compares them.
 
 
 def rows_of_table2(name: str, shares: pd.DataFrame) -> tuple[pd.Series, pd.Series | None]:

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import math
 import textwrap
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from decimal import ROUND_DOWN, Context
 from typing import Any
 
 from .._base.text import clock, on_one_line, percent, short_name
+from .._config.coverage import has_only_pairs
 from .._datasets.folders.trainer_folders import REGULARIZATION
 from .._verify.grades import SCENE
 
@@ -133,6 +134,14 @@ def searched_share(part: Mapping[str, Any]) -> str:
     share = Context(prec=2, rounding=ROUND_DOWN).divide(100 * part["n_searched"], part["n_listed"])
     listed = f"{'about ' * ('estimated' in part)}{part['n_listed']:,}"
     return f"{share:f} % of the training data ({part['n_searched']:,} of {listed} items)"
+
+
+ONLY_PAIRS = "Motion was compared in pairs: each sample with one training video. Nothing else was searched by motion."
+
+
+def pairs_warnings(models: Iterable[Mapping[str, Any]]) -> list[str]:
+    """ONLY_PAIRS, if it holds for the answer on one of these models; else nothing."""
+    return [ONLY_PAIRS] if any(has_only_pairs(model.get("motion", {}).get("definition", {})) for model in models) else []
 
 
 def part_warning(part: Mapping[str, Any]) -> str:

@@ -145,7 +145,7 @@ def _answers(model: Model, level: float) -> Iterator[str]:
 
 
 def _rates_by_score(model: Model, level: float) -> Iterator[str]:
-    """The papers' rates, which a reader may want to compare with theirs."""
+    """The rates of flagged prompts, which the gate compares."""
     rates = []
     for kind in (kind for kind in SHOWN if kind in model and model[kind]["share"] is not None):
         found, baseline = model[kind], model[kind]["held_out"]
@@ -155,7 +155,7 @@ def _rates_by_score(model: Model, level: float) -> Iterator[str]:
             whose = "training-set" if baseline.get("source") == "training" else "held-out"
             rate += f"; the {whose} baseline is {percent(baseline['share'])} of {baseline['n']} real items"
         rates.append(f"{rate}.")
-    yield from _list("The papers' rate by score (Table 2):", rates)
+    yield from _list("The rate by score:", rates)
 
 
 def _strongest(model: Model) -> Iterator[str]:

@@ -26,7 +26,7 @@ from .notes import (
     rare_scenes_in_words,
     steps_question,
 )
-from .phrases import ends, is_of_images, match_sentence, part_of, part_warning, wrapped
+from .phrases import ONLY_PAIRS, ends, is_of_images, match_sentence, pairs_warnings, part_of, part_warning, wrapped
 
 SHOWN = {"content": "content", "motion": "motion", REGIONS: "regions"}
 """Kind of a verdict -> what people see of it."""
@@ -128,11 +128,14 @@ def _answer_table(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
         for kind in answered_kinds(model, kinds):
             if kind == REGIONS or model[kind]["answer"] == INCONCLUSIVE or not model["n_ok"]:
                 text = f"{SHOWN[kind]}: {WORDS[model[kind]['answer']]}. {on_one_line(answer_text(model[kind]), 1000)}"
+                text = text.replace(f" {ONLY_PAIRS}", "")  # it follows once, for all models
                 reasons.setdefault(text, []).append(on_one_line(model["label"]))
         doubts = " ".join(filter(None, (contested_in_words(model), rare_scenes_in_words(model))))
         if model["content"]["answer"] != REPLAYS and doubts:
             reasons.setdefault(f"content: {doubts} The report names them.", []).append(on_one_line(model["label"]))
-    return lines + [line for text, labels in reasons.items() for line in wrapped(f"{', '.join(labels)}, {text}")]
+    sentences = [f"{', '.join(labels)}, {text}" for text, labels in reasons.items()]
+    sentences += pairs_warnings(models) if "motion" in columns else []
+    return lines + [line for text in sentences for line in wrapped(text)]
 
 
 def _table_line(label: str, cells: Sequence[str]) -> str:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from itertools import chain, groupby
@@ -114,6 +114,9 @@ def scan_motion(
     requests: Sequence[MotionRequest], references: ReferenceShards, state: ScanState | None = None
 ) -> list[Candidates]:
     """The candidates of each request and each of its sides. Each shard is opened once, unless the ScanPlan knows them."""
+    partners = scan_plan().partners
+    if partners is not None and not isinstance(references, OpenReferences):
+        return [_only_partners(request.queries, partners) for request in requests for _ in request.sides]
     answer = scan_plan().motion
     if answer and not isinstance(references, OpenReferences):
         known = [answer(request, references.left_out) for request in requests]
@@ -128,6 +131,12 @@ def scan_motion(
     nothing = [no_candidates(len(one.queries.clip_ids), one.depth) for one in requests for _ in one.sides]
     settings = [(one.queries.clip_ids, one.queries.hashes, one.rule, one.sides) for one in requests]
     return scan(references, nothing, look, state, Question("motion", [one.queries.fields for one in requests], settings))
+
+
+def _only_partners(queries: MotionBlock, partners: Mapping[str, str]) -> Candidates:
+    """One candidate for each query clip that has a partner. It gets its score when candidates are scored again."""
+    names = np.array([partners.get(name, "") for name in queries.clip_ids], str)[:, None]
+    return Candidates(np.where(names == "", -np.inf, 0).astype(np.float32), names)
 
 
 def in_blocks(names: Sequence[str], size: int) -> list[list[str]]:
@@ -234,6 +243,7 @@ def motion_matches(
     Returns:
         Table of COLUMNS. That of a metric that aligns segments has the `frames` and the `speed` of each segment, too.
     """
+    search = search if scan_plan().partners is None else "pair"
     rows, segments = [], list[tuple[float, float]]()
     for index, (query, matches) in enumerate(zip(dict.fromkeys(queries.clip_ids), found, strict=True)):
         for rank, match in enumerate(matches, 1):

@@ -1,8 +1,8 @@
-"""How a job runs its scans of a corpus. The plan changes their cost, and never their results."""
+"""How a job runs its scans of a corpus. Apart from `partners`, the plan changes their cost and not their results."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from contextvars import ContextVar
 from pathlib import Path
@@ -18,6 +18,7 @@ class ScanPlan(NamedTuple):
         folder: where scans save their progress, so that a killed job goes on; None for nowhere.
         code: a digest of the job's code and parameters. Progress that other code has saved is ignored.
         motion: answers a MotionRequest in place of a scan, or gives None; see motion_slices.py.
+        partners: clip -> the only training video that its motion is compared with; None to scan the corpus.
     """
 
     is_large: bool = False
@@ -25,6 +26,7 @@ class ScanPlan(NamedTuple):
     folder: Path | None = None
     code: str = ""
     motion: Callable | None = None
+    partners: Mapping[str, str] | None = None
 
 
 _PLAN: ContextVar[ScanPlan | None] = ContextVar("scan plan", default=None)

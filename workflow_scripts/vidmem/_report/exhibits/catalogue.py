@@ -17,7 +17,7 @@ class Entry(NamedTuple):
 
     Attributes:
         subject: module of this package that makes it.
-        number: its number in the papers, or a name.
+        number: its number, or a name.
         what: what it shows.
         caption: file of its caption in rules/report, without ending.
     """
@@ -85,6 +85,19 @@ FIGURES = {
     "fig_invmm_sampling": Entry("inversion", "InvMM", "samplers, guidance and conditioning", "invmm"),
     "fig_invmm_membership": Entry("inversion", "InvMM", "memorization against membership", "invmm"),
 }
+PAPER = {
+    "table1.csv": Entry("paper", "Table 1", "validation of the metrics", "paper"),
+    "table2.csv": Entry("paper", "Table 2", "memorized samples and mean scores", "paper"),
+    "table3.csv": Entry("paper", "Table 3", "detection by the number of steps", "paper"),
+    "pairs.csv": Entry("paper", "Pairs", "each sample with its training item, and their scores", "paper"),
+    "figure1.png": Entry("paper", "Figure 1", "prompted samples below their training videos", "paper"),
+    "figure2.png": Entry("paper", "Figure 2", "frame pairs and their optical flow", "paper"),
+    "figure3.png": Entry("paper", "Figure 3", "training images beside the most similar frames", "paper"),
+    "figure4.png": Entry("paper", "Figure 4", "samples without prompts below their closest training videos", "paper"),
+    "figure5.png": Entry("paper", "Figure 5", "further pairs of the first prompted model", "paper"),
+    "figure_pans.png": Entry("paper", "Pans", "similar flow that the filter rejects", "paper"),
+}
+"""The files of the folder `paper`, which follow the video paper's protocol. TABLES and FIGURES are our extensions."""
 PAGE_TABLES = {
     "shares": "table2_memorization", "calibration": "calibration", "copies": "copies", "detection": "table3_content_detection",
     "mitigation": "mitigation", "inversion": "invmm_images",

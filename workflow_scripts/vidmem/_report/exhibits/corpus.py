@@ -5,6 +5,7 @@ from __future__ import annotations
 from bisect import insort
 from collections import Counter
 from collections.abc import Iterable
+from dataclasses import replace
 from functools import reduce
 from itertools import groupby
 from operator import itemgetter
@@ -15,12 +16,15 @@ import pandas as pd
 
 from ..._base.packed import PackedSort
 from ..._base.shards import load_shards
+from ..._base.statistics import IntervalRule
 from ..._base.store import stacked
+from ..._config.coverage import has_only_pairs
 from ..._extract.clip_features import motion_features, open_features
 from ..._metrics.motion_comparison import verdict_filter
 from ..._metrics.natural_motion import NaturalMotionFilter, natural_windows
 from ..corpus_counts import MAX_LISTED_ITEMS
 from .run import Run
+from .table_layouts import printed
 
 STATUS_KEYS = ["set", "source", "split", "status", "reason"]
 STATUS_COLUMNS = [*STATUS_KEYS, "clips", "frames", "copies", "mean_information"]
@@ -45,7 +49,11 @@ def make(run: Run) -> None:
             entropy = flows.measures_of(list(flows.spans), rule.per_frame).entropy
             windows += _count_windows(flows.clips, flows.rows.assign(entropy=entropy), k, rule)
         tables.append(_window_shares(windows))
-    run.save_table("corpus_motion", pd.concat(tables, ignore_index=True))
+    motion = pd.concat(tables, ignore_index=True)
+    exhibit = printed("corpus_motion", motion, IntervalRule().level)
+    if has_only_pairs(run.settings["motion"]):
+        exhibit = replace(exhibit, note=f"{exhibit.note} Only the videos of the pairs, baseline and controls are counted.")
+    run.save_table("corpus_motion", motion, exhibit)
 
 
 def statuses_of(parts: Iterable[pd.DataFrame]) -> pd.DataFrame:

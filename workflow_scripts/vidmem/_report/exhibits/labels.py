@@ -6,6 +6,7 @@ import pandas as pd
 
 from ..._base.statistics import IntervalRule
 from ..._calibrate.labels import label_scores, listed_labels, name_by_set, read_labels
+from ..._extract.clip_features import ClipFeatures
 from ..._metrics.motion_comparison import variants_of
 from ..._metrics.registry import KINDS, metrics_of, searched_metrics
 from .run import Run
@@ -25,12 +26,8 @@ def make(run: Run) -> None:
     run.save_table("label_validation", table, with_and_without_filter(table, variants_of(run.settings["motion"])))
 
 
-def judged_pairs(run: Run, path: str) -> pd.DataFrame:
-    """Scores of the labelled pairs, see label_scores, with the corpus of each: that of its second clip.
-
-    Args:
-        path: file of the labels.
-    """
+def labelled_pairs(run: Run, path: str) -> tuple[pd.DataFrame, list[ClipFeatures], list[ClipFeatures]]:
+    """The table of read_labels, with the corpus of each second clip; and the descriptors and flows of the labelled clips."""
     sets = {f"corpus-{corpus}": corpus for corpus in run.corpora}
     sets |= {f"generated-{model}": about["corpus"] for model, about in run.models.items()}
     words = {word for _, *pair, _, _ in listed_labels(path) for word in pair}
@@ -39,7 +36,17 @@ def judged_pairs(run: Run, path: str) -> pd.DataFrame:
     named = {name.partition("/")[::2] for side in ("first", "second") for name in labels[side]}
     chosen = {name: {clip_id for own, clip_id in named if own == name} for name in sets}
     descriptors, flows = ([name_by_set(run.features(name, kind, chosen[name]), name) for name in sets] for kind in KINDS)
-    judge = labels["second"].str.split("/").str[0].map(sets)
+    return labels.assign(corpus=labels["second"].str.split("/").str[0].map(sets)), descriptors, flows
+
+
+def judged_pairs(run: Run, path: str) -> pd.DataFrame:
+    """Scores of the labelled pairs, see label_scores, with the corpus of each: that of its second clip.
+
+    Args:
+        path: file of the labels.
+    """
+    labels, descriptors, flows = labelled_pairs(run, path)
+    judge = labels["corpus"]
     return pd.concat([
         label_scores(labels[judge == corpus], descriptors, flows, run.comparison(corpus)).assign(corpus=corpus)
         for corpus in sorted(set(judge))

@@ -163,11 +163,12 @@ def motion_row(
     Args:
         frames: frames of both sets of clips.
         flows: set of clips -> its flow.
-        about: corpus and label of the model.
+        about: corpus and label of the model. With `set`, both clips are of that set of controls.
         metric: name of the metric in the figure.
         rule: says how the flows are compared.
     """
-    training, generated = f"corpus-{about['corpus']}", f"generated-{pair.model}"
+    training = about.get("set", f"corpus-{about['corpus']}")
+    generated = about.get("set", f"generated-{pair.model}")
     sides = (generated, pair.generated, pair.generated_frame), (training, pair.training, pair.training_frame)
     (clip, first), (real, other) = (frames_around(frames, *side, length=2 * rule.k + 2, fitted=True) for side in sides)
     moving = flows[generated].of(pair.generated)[pair.generated_frame - first :][: len(clip)]
@@ -201,19 +202,20 @@ def motion_window(frames: np.ndarray, flows: np.ndarray, first: int, rule: Motio
     return [(pictures[first + place], pictures[first + place + 1], *tiles) for place, tiles in enumerate(colours)]
 
 
-def motion_panel(rows: Sequence[dict], k: int) -> plt.Figure:
+def motion_panel(rows: Sequence[dict], k: int, subject: str = "Motion matches") -> plt.Figure:
     """Figure of the best motion matches: frame pairs and their flow as colours.
 
     Args:
         rows: dictionaries of motion_row.
         k: number of frame pairs of a window.
     """
-    title = f"Motion matches: {k} frame pairs from the start of each match, and their optical flow"
+    title = f"{subject}: {k} frame pairs from the start of each match, and their optical flow"
     with plt.rc_context({**STYLE, "axes.grid": False}):
         if not rows:
             return empty_figure(title, "no video has a window that qualifies for a motion verdict")
         pictures = [above_each_other(*(_pair_row(row[side]) for side in ("training", "generated"))) for row in rows]
-        figure = picture_grid(pictures, [_motion_words(row) for row in rows], 1, 8.0, ("training", "generated"))
+        sides = rows[0].get("sides", ("training", "generated"))
+        figure = picture_grid(pictures, [_motion_words(row) for row in rows], 1, 8.0, sides)
         removed = rows[0].get("removed") or "common motion"
         headers = ["frame", "next frame", "flow", "residual"][: len(rows[0]["training"][0])]
         whitened = f"; residual: the flow without {removed}" if "residual" in headers else ""

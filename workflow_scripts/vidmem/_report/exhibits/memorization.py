@@ -13,6 +13,7 @@ import numpy as np
 import pandas as pd
 
 from ..._base.text import as_stated, some
+from ..._config.coverage import has_only_pairs
 from ..._decide.table import scored_rows
 from ..._metrics.registry import KINDS, metric_of
 from ..._pipeline.decide import FINDINGS, findings_of
@@ -20,6 +21,7 @@ from ..._pipeline.duplicate_groups import groups_of
 from ..._search.scores import VerdictRule
 from ..clip_rows import save_training_clips
 from ..match_rows import matches_table
+from ..phrases import ONLY_PAIRS
 from ..rate_tables import HELD_OUT, copies_rows, shares
 from ..searched_part import part_warnings
 from ..training_to_fix import LOOK_AT_IT, clips_to_fix
@@ -44,9 +46,8 @@ def make(run: Run) -> None:
         whole = _with_memorized(whole, samples)
     sections = {kind: _with_threshold(run, run.settings[kind]) for kind in run.kinds}
     unprompted = [name for name, about in run.models.items() if not about["prompted"]]
-    printed = memorization_exhibit(
-        whole.assign(n_samples=whole["model"].map(n_samples)), sections, run.interval.level, unprompted
-    )
+    labelled = whole.assign(n_samples=whole["model"].map(n_samples), model=whole["model"].map(run.label_of))
+    printed = memorization_exhibit(labelled, sections, run.interval.level, [*map(run.label_of, unprompted)])
     printed = replace(printed, note=" ".join([*part_warnings(run), printed.note]))
     run.save_table("table2_memorization", whole, printed)
     made = {model: (run.clips(f"generated-{model}"), run.scores(f"generated-{model}")) for model in run.models}
@@ -124,6 +125,7 @@ def memorization_exhibit(
     scored = {kind: section for kind, section in sections.items() if shown[f"{kind}_share"].notna().any()}
     stated = [f"{metric_of(own['metric']).label.format(k=k)} {own['threshold']} for {kind}" for kind, own in scored.items()]
     notes = [f"Flagged: the best score against the corpus reaches the threshold ({', '.join(stated) or 'no scores'})."]
+    notes += [ONLY_PAIRS] if has_only_pairs(sections["motion"]) else []
     notes += ["By regions, frames that align are also flagged below the threshold."] if "regions" in scored else []
     if {*shown["model"]} - {HELD_OUT, *unprompted}:
         strict = " and ".join(kind for kind, section in scored.items() if section.get("samples") == "every")
@@ -134,7 +136,7 @@ def memorization_exhibit(
     if any(row["Memorized samples"] for row in rows):
         notes += ["Memorized samples are verified copies, or are much closer to one training source than to the others."]
     notes += [f"Parentheses: {level_words(level)}."]
-    caption = "Memorization across models."
+    caption = "Memorization across models, by the search and thresholds of this audit."
     why = "nothing has that score; a motion score needs moving videos on both sides"
     cells = pd.DataFrame(rows).replace({NOTHING: None}).dropna(axis="columns", how="all")
     return cut_exhibit(without_gaps(Exhibit(caption, " ".join(notes), cells), why, ["Corpus"]), "rows")

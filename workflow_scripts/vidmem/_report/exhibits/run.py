@@ -40,6 +40,13 @@ class Run(Results):
             raise VidmemError("a table or clip of this subject", name, "what the job makes", "add it to exhibits/catalogue.py")
         return self.outputs[name]
 
+    def label_of(self, name: str) -> str:
+        """What tables print for a model or an inversion: its label, with its name if another one has the same label."""
+        named = self.settings.get("models", {}) | self.settings.get("inversions", {})
+        labels = {own: keys.get("label") or own for own, keys in named.items()}
+        label = labels.get(name, name)
+        return f"{label} ({name})" if [*labels.values()].count(label) > 1 else label
+
     def shown_thresholds(self, corpus: str, metrics: Iterable[str]) -> dict[str, float]:
         """The thresholds at which a table shows some metrics.
 
@@ -64,17 +71,19 @@ class Run(Results):
             rows = table if exhibit is None else exhibit
             if "metric" in rows:
                 rows = rows.assign(metric=rows["metric"].map(metric_labels(metric_names(), self.settings["motion"]["k"])))
+            if "model" in rows:
+                rows = rows.assign(model=rows["model"].map(self.label_of))
             exhibit = printed(name, rows, IntervalRule(**self.settings.get("interval", {})).level)
         save_exhibit(self.made(f"tables/{name}.csv"), table, exhibit)
 
-    def draw(self, name: str, figure: Callable[[], plt.Figure]) -> None:
+    def draw(self, name: str, figure: Callable[[], plt.Figure], folder: str = "figures") -> None:
         """Draw a figure, unless the job is not asked for it. One that fails leaves a picture that says why.
 
         The workflow finds such a picture by what it says of itself, ends the run with an error, and draws it again next time.
         """
-        if f"figures/{name}.png" not in self.outputs:
+        if f"{folder}/{name}.png" not in self.outputs:
             return
-        path = self.made(f"figures/{name}.png")
+        path = self.made(f"{folder}/{name}.png")
         try:
             save_figure(figure(), path)
         except (MemoryError, VidmemError):  # the job is tried again with more; a file is lost, and the error says which

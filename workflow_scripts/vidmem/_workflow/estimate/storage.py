@@ -35,7 +35,8 @@ def audit_storage(sized: SizedAudit) -> dict[str, Span]:
     if not audit.whole:
         return rows
     sizes = [sized.model.amounts(one.name) for one in sized.work.sets]
-    clips, keyframes, pairs, _ = map(sum, zip(*sizes))
+    clips, keyframes, *_ = map(sum, zip(*sizes))
+    pairs = sum(sized.model.n_flows(one.name) for one in sized.work.sets)
     made = [one for one in sized.work.sets if one.name not in audit.unstored and not one.name.startswith("controls-")]
     tables = clips * ROW_BYTES["clips"] + keyframes * ROW_BYTES["frames"] + pairs * ROW_BYTES["pairs"] + ROW_BYTES["fixed"]
 

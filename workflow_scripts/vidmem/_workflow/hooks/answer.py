@@ -18,6 +18,7 @@ from ..._config.first_look import BRIEF
 from ..._report.empty_audit import nothing_compared
 from ..run.context import Run
 from ..run.outcome import PAGES, failed_figures
+from ..run.targets import default_paper_files
 from ..run.user_files import existing
 
 
@@ -86,17 +87,21 @@ def _page(run: Run) -> str:
 
 
 def _exhibit_folders(run: Run) -> list[str]:
-    """Lines that say where the targets `tables` and `figures` have put their files."""
+    """Lines that say where the targets `paper`, `tables` and `figures` have put their files."""
     root = relative(run.audit.root, run.invocation.start_folder)
     formats = {"tables": "CSV, Markdown and LaTeX", "figures": "PNG and SVG"}
-    return [f"The {name} are in {root}/{name}/, as {formats[name]}." for name in formats if name in run.invocation.targets]
+    targets = run.invocation.targets
+    lines = [f"The {name} are in {root}/{name}/, as {formats[name]}." for name in formats if name in targets]
+    if "paper" in targets or (lines and default_paper_files(run)):
+        lines.append(f"The video paper's three tables and its figures are in {root}/paper/.")
+    return lines
 
 
 def _exhibits_message(run: Run) -> str:
     """What to say after some tables or figures. A verdict that was not looked at may be out of date."""
     lines = _exhibit_folders(run)
     older = existing([f"{run.audit.root}/verdict.json", f"{run.audit.root}/report.html"])
-    if older and any(job.rule_name.startswith("show_") for job in run.plan.jobs()):
+    if older and any(job.rule_name.startswith("show_") and job.rule_name != "show_paper" for job in run.plan.jobs()):
         lines.append(f"{' and '.join(older)} may be older: {run.command('all')} makes the whole audit.")
     return "".join(f"\n{line}" for line in lines)
 
@@ -112,6 +117,7 @@ def _audit_message(run: Run) -> str:
         files = [("Report:", "report.html"), ("Matches:", "tables/matches.csv"), ("Verdict:", "verdict.json")]
         if any("checkpoints" in model for model in verdict["models"].values()):
             files.insert(1, ("Steps:", "tables/checkpoints.csv"))
+        files.append(("Paper:", "paper/"))
         places = [f"{what:8} {root}/{name}" for what, name in files if Path(audit.root, name).exists()]
         return "\n".join(["", *verdict["summary"], *corrections, "", *places])
     why = nothing_compared(verdict, audit.prompted)
@@ -119,6 +125,7 @@ def _audit_message(run: Run) -> str:
     lines = [
         "",
         f"The audit '{audit.run}' " + (f"has nothing to compare. {why}" if why else f"is complete{but}."),
+        *([f"  paper    {root}/paper/      (the video paper's three tables and figures)"] if default_paper_files(run) else []),
         f"  tables   {root}/tables/     (CSV, Markdown, LaTeX)",
         f"  matches  {root}/tables/matches.csv  (where each sample matches: files and seconds)",
         f"  figures  {root}/figures/    (PNG, SVG)",

@@ -115,7 +115,7 @@ class Hooks:
 
     def _prepare_jobs(self) -> None:
         run = self._run
-        if "flow_videos" in run.plan.due_rules():
+        if "flow_videos" in run.plan.due_rules() and not run.audit.only_pairs:
             os.environ[FLOW_FOLLOWS] = "1"
         run.patches.apply(pace_scheduler)
         watch_slurm(run.invocation)

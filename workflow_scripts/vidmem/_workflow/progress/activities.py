@@ -20,6 +20,7 @@ _RULES = {
     "searching for duplicates": "search_duplicates",
     "testing the search on edited copies": "*_controls calibrate* validate_metrics",
     "searching for copies": "search_* sharpen_regions find",
+    "pairing samples with training {things}": "choose_pairs",
     "verifying matches": "verify_matches",
     "testing prompts": "probe_guidance fit_detectors collection",
     "mitigating": "mitigate_clips hidden",

@@ -14,7 +14,7 @@ from ..._base.machine.gpu_driver import visible_gpus
 from ..._compat.conversions import find_conversions, read_object
 from ..._compat.settings import translate
 from ..._config.completion import complete_config, conversion_of, preset_notices
-from ..._config.coverage import why_not_whole
+from ..._config.coverage import has_only_pairs, why_not_whole
 from ..._config.paths import Origin, keep_typed, resolve_paths
 from ..._config.schema import Config, load_schema
 from ..._config.sharding import MINIATURE
@@ -119,6 +119,8 @@ def settle_config(config: Config, invocation: Invocation, home: Path) -> StartNo
         tell(preset_notices(completed, schema))  # at every start: the name of the preset promises other values
         if unmet := why_not_whole(completed):
             tell([f"The {unmet}."])
+        if has_only_pairs(config.get("motion", {})) and not has_only_pairs(completed["motion"]):
+            tell(["motion.search: pairs needs coverage: whole. All windows get optical flow, and are searched by motion."])
         notes.folder_keys, left_out = sides.settle(completed)
         tell(left_out)
     else:

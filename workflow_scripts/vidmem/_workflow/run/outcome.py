@@ -39,7 +39,8 @@ def undrawn_figures(run: Run) -> list[str]:
     targets = run.invocation.targets
     if targets and targets <= PAGES.keys():
         return []
-    return [str(path) for path in sorted(Path(run.audit.root, "figures").glob("*.png")) if not is_drawn(path)]
+    figures = (path for folder in ("figures", "paper") for path in sorted(Path(run.audit.root, folder).glob("*.png")))
+    return [str(path) for path in figures if not is_drawn(path)]
 
 
 def failed_figures(run: Run) -> list[str]:

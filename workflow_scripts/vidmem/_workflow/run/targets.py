@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from ..._config.audit import Audit
+from ..._config.first_look import is_of_folders
 from ..._config.schema import Config
-from ..._report.exhibits.catalogue import FIGURES, TABLES, why_empty
+from ..._report.exhibits.catalogue import FIGURES, PAPER, TABLES, why_empty
+from .context import Run
 from .user_files import existing
 
 
@@ -20,6 +22,18 @@ def figure_files(audit: Audit, subject: str | None = None) -> list[str]:
     empty = why_empty(audit)
     names = [name for name, entry in FIGURES.items() if entry.subject in subjects and name not in empty]
     return [f"{audit.root}/figures/{name}.png" for name in names]
+
+
+def paper_files(audit: Audit) -> list[str]:
+    """Paths of the video paper's tables and figures. One job makes them all."""
+    return [f"{audit.root}/paper/{name}" for name in PAPER]
+
+
+def default_paper_files(run: Run) -> list[str]:
+    """The same for `all`, `tables` and `figures`. An audit of folders or of images has them once it was asked for them."""
+    files = paper_files(run.audit)
+    makes_videos = any(model["frames"] > 1 for model in run.config["models"].values())
+    return files if makes_videos and not any(map(is_of_folders, run.invocation.configfiles())) else existing(files)
 
 
 def outlived_figures(audit: Audit) -> list[str]:

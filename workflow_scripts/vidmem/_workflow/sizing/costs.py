@@ -78,6 +78,10 @@ class CostModel:
         """The size of a set of clips."""
         return self._quantities.size(name)
 
+    def n_flows(self, name: str) -> float:
+        """The flow fields that are stored of a set of clips."""
+        return self.amounts(name).pairs * self._quantities.flow_share(name)
+
     def holds_gpu(self, rule: str) -> bool:
         """Whether the jobs of a rule ask for a GPU."""
         return not self._gpu_uses.isdisjoint(costs_of(rule).gpu)
@@ -160,7 +164,7 @@ class CostModel:
             return self.audit.sample_shards
         (name,) = self._sets_of(rule, wildcards)
         if row.split == "shard":
-            return self.audit.shards_of(name)
+            return self.audit.shards_of(name, "motion" if rule == "flow_videos" else "content")
         if row.split == "slice":
             return self.audit.slices_of(self.audit.corpus_of(name))
         blocks = [str(block) for block in range(self.audit.blocks_of(self.audit.corpus_of(name)))]
@@ -218,7 +222,7 @@ class CostModel:
         }
         uses = self._on_gpu(rule)
         on_gpu = {}
-        if "descriptors" in uses:
+        if uses & {"descriptors", "pairs"}:
             on_gpu["describe"] = on_gpu["refine"] = 1 / self.gpu_rates["descriptors_per_s"]
         if "flow" in uses:
             on_gpu["flow"] = 1 / self.gpu_rates["flows_per_s"]

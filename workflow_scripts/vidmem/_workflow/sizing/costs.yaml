@@ -50,8 +50,8 @@ rules:
   flow_videos:
     {wildcard: set, sets: &all [corpus, controls, generated, mitigated], split: shard, when: [whole],
      gpu: [flow], threads: [4, 16],
-     seconds: {job: 0.3, pairs * not finds_flows * flow: 1, megapixels * decodes_again * decode: 1},
-     memory_mb: {job: 700, threads: 100, pairs: 0.0005}}
+     seconds: {job: 0.3, pairs * flow_share * not finds_flows * flow: 1, megapixels * flow_share * decodes_again * decode: 1},
+     memory_mb: {job: 700, threads: 100, pairs * flow_share: 0.0005}}
 
   # Features of windows, and of samples that are generated here.
   read_corpus:
@@ -147,29 +147,38 @@ rules:
                queries * corpus_keyframes * compare_content: 70, corpus_keyframes * load_content: 3},
      memory_mb: *scan_mb}
 
+  # Pairs. Each sample has two.
+  choose_pairs:
+    {wildcard: set, sets: *samples, when: [paired], gpu: [pairs], threads: [1, 4], min_mb: 3000,
+     seconds: {job: 0.5, corpus_clips: 3.0e-5, corpus_keyframes * load_content: 1, queries * whole: 0.34,
+               queries * whole * refined_frames * refine: 2, pairs * only_pairs * refine: 1,
+               paired_frames * only_pairs: 0.01, paired_frames * only_pairs * refine: 1},
+     memory_mb: *scan_mb}
+  list_paired_videos: {wildcard: corpus, when: [only_pairs], seconds: *table_s, memory_mb: *table_mb}
+
   # Searches of motion.
   gather_motion:
-    {wildcard: set, sets: *all, when: [large],
+    {wildcard: set, sets: *all, when: [large, not only_pairs],
      seconds: {job: 0.5, pairs: 3.0e-7, corpus_clips: 3.0e-5},
      memory_mb: &motion_mb {job: 1000, shard_pairs: 0.0012, query_pairs: 0.004, corpus_clips: 1.5e-4}}
   scan_motion:
-    {wildcard: set, sets: *all, split: slice, when: [large],
+    {wildcard: set, sets: *all, split: slice, when: [large, not only_pairs],
      seconds: {job: 1.0, query_pairs * corpus_pairs * motion_variants * compare_motion: 1,
                corpus_pairs * share * load_motion: 1},
      memory_mb: {job: 1500, shard_pairs: 0.0012, all_query_pairs: 0.006}}
   merge_motion:
-    {wildcard: set, sets: *all, when: [large],
+    {wildcard: set, sets: *all, when: [large, not only_pairs],
      seconds: {job: 0.3, slices: 0.5},
      memory_mb: {job: 1000, queries: 0.15}}
   search_motion:
     {wildcard: set, sets: *searched, split: part, gpu: [index], threads: [4, 8], min_mb: 4000,
      seconds: {job: 0.5, scored_queries: 0.23, corpus_pairs * large: 9.0e-7, corpus_pairs * not large * load_motion: 1,
-               scored_pairs * corpus_pairs * motion_variants * not large * compare_motion: 1},
+               scored_pairs * corpus_pairs * motion_variants * scans_motion * compare_motion: 1},
      memory_mb: {<<: *motion_mb, motion_index_mb: 1}}
   search_real_motion:
     {wildcard: corpus, split: part, when: [whole], min_mb: 4000,
      seconds: {job: 0.3, queries: 0.29, corpus_pairs * large: 9.0e-7, corpus_pairs * not large * load_motion: 1,
-               query_pairs * corpus_pairs * motion_variants * not large * compare_motion: 1},
+               query_pairs * corpus_pairs * motion_variants * scans_motion * compare_motion: 1},
      memory_mb: *motion_mb}
 
   # Calibration.
@@ -182,7 +191,7 @@ rules:
     {wildcard: corpus, sets: [controls], when: [whole], gpu: [descriptors], threads: [4, 8], min_mb: 4000,
      seconds: {job: 1.7, corpus_clips: 5.0e-5, queries * not large: 0.57, queries * refined_frames * not large * refine: 1,
                query_keyframes * corpus_keyframes * not large * compare_content: 1,
-               query_pairs * corpus_pairs * motion_variants * not large * compare_motion: 1, corpus_pairs * large: 9.0e-7},
+               query_pairs * corpus_pairs * motion_variants * scans_motion * compare_motion: 1, corpus_pairs * large: 9.0e-7},
      memory_mb: *motion_mb}
   calibrate:
     {wildcard: corpus, when: [not whole], threads: [2, 16], min_mb: 4000,
@@ -254,6 +263,7 @@ rules:
     {<<: *scanning, memory_mb: {<<: *scan_mb, shard_pairs: 4.0e-4},
      seconds: {job: 3.4, corpus_clips: 1.5e-4, corpus_pairs: 4.0e-7, corpus_keyframes * large * compare_content: 1800}}
   show_matches: {<<: *exhibit, seconds: {<<: *table_s, job: 5.7}}
+  show_paper: {<<: *exhibit, seconds: {<<: *table_s, job: 8.0, samples: 0.01}}
   show_detection: {min_mb: 3000, seconds: {job: 0.6, samples: 0.01}}
   show_regions: {<<: *exhibit, when: [regions]}
   show_mitigation: {min_mb: 3000}

@@ -50,6 +50,7 @@ def gpu_uses(audit: Audit, own_environments: bool) -> set[str]:
         "model": True,
         "training": True,
         "descriptors": audit.descriptor_gpus,
+        "pairs": audit.descriptor_gpus and audit.whole,  # windows have all their descriptors already
         "flow": audit.flow_weights,
         "search": searches,
         "index": has_index,

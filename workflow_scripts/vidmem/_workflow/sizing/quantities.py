@@ -86,6 +86,18 @@ class Quantities:
                 self._amounts[name] = self._size_of_controls(own) if role == "controls" else self._size_of_samples(name)
         return self._amounts[name]
 
+    def flow_share(self, name: str) -> float:
+        """The fraction of a set that gets optical flow. Where only pairs are compared, it is an upper bound."""
+        if not self._audit.only_pairs or not name.startswith("corpus-"):
+            return 1
+        corpus = self._audit.corpus_of(name)
+        controls = self._config["controls"]
+        samples = sum(own.clips for own in self._samples_of(corpus))
+        real = self._audit.size_of(corpus).heldout + self._negatives(corpus)
+        # A sample has its own video and a mismatched one. A real video needs flow itself, and so does its match.
+        videos = 2 * (samples + real) + max(controls["clips"], controls["twins"], controls.get("candidates", 0))
+        return min(1, videos / max(1, self._audit.size_of(corpus).videos))
+
     def model_of(self, name: str) -> str:
         """The model that made a set of samples; '' for another set."""
         role, _, own = name.partition("-")
@@ -107,6 +119,7 @@ class Quantities:
             **{quantity: amount * share for quantity, amount in own.items()},
             "job": 1,
             "share": share,
+            "flow_share": self.flow_share(name),
             "all_query_pairs": own["query_pairs"],
             **self._of_corpus(corpus),
             **self._of_index(corpus, kind),
@@ -119,6 +132,8 @@ class Quantities:
         clips = CONTROLS_PER_CLIP * min(controls["clips"], size.videos) + min(controls["twins"], size.videos)
         if size.images or size.origin != "lists":  # these controls are made of images
             clips += controls["camera"] + controls["scenes"]
+        else:
+            clips += controls["camera"]
         frames = self._config["corpora"][corpus]["frames"]
         if self._audit.whole:
             frames = min(frames, max(8, 2 * self._config["motion"]["k"] + 2))
@@ -160,6 +175,7 @@ class Quantities:
         elif self._audit.whole and name not in self._audit.unstored:
             keyframes_each = min(keyframes_each, FEWEST_SAMPLE_KEYFRAMES)
         model = self._config["models"].get(self.model_of(name), {})
+        training = self.size(f"corpus-{corpus}")
         passes = 1 if model.get("unconditional") or model.get("guidance", 1) <= 1 else 2
         return {
             **size._asdict(),
@@ -168,6 +184,7 @@ class Quantities:
             "query_pairs": queries * pairs_each,
             "scored_queries": scored,
             "scored_pairs": scored * pairs_each,
+            "paired_frames": min(1, 2 * queries / max(1, training.clips)) * (training.clips + training.pairs),
             "evaluations": size.clips * model.get("steps", 0) * passes,
         }
 
@@ -175,12 +192,13 @@ class Quantities:
         size = self.size(f"corpus-{corpus}")
         sharding = sharding_of(self._config, corpus)
         is_rescored = stored_preset(self._config) != self._config["descriptors"]["preset"]
+        flows = size.pairs * self.flow_share(f"corpus-{corpus}")
         return {
             "corpus_clips": size.clips,
             "corpus_keyframes": size.keyframes,
-            "corpus_pairs": size.pairs,
+            "corpus_pairs": flows,
             "shard_keyframes": size.keyframes / sharding.shards,
-            "shard_pairs": size.pairs / sharding.shards,
+            "shard_pairs": flows / (len(self._audit.paired_shards) if self._audit.only_pairs else sharding.shards),
             "pooled": pooled_descriptors(size),
             "proposals": min(MOST_PROPOSALS, PROPOSED_FRACTION * size.clips),
             "slices": sharding.slices,
@@ -224,11 +242,14 @@ class Quantities:
         is_first_pass = has_first_pass(self._config) and name.startswith("corpus-")
         keeps_frames = name not in audit.unstored or (pairs <= CACHED_FRAMES_PER_GB * cache_gb and not is_first_pass)
         # A job that cannot keep its frames for the job of the flow leaves that the flow itself, unless it needs a network.
-        flows_while_reading = not keeps_frames and not audit.flow_weights
+        flows_while_reading = not keeps_frames and not audit.flow_weights and not audit.only_pairs
         finds_flows = flows_while_reading and pairs <= CACHED_FLOWS_PER_GB * cache_gb
         return {
             "whole": corpus in audit.whole,
             "large": audit.is_large(corpus),
+            "only_pairs": audit.only_pairs,
+            "paired": audit.only_pairs or name.startswith("generated-"),
+            "scans_motion": not audit.is_large(corpus) and not audit.only_pairs,
             "blocks": audit.blocks_of(corpus) > 0,
             "regions": "regions" in audit.kinds,
             "duplicates": "duplicates" in self._config,

@@ -159,7 +159,8 @@ def _slices_by_size(audit: Audit, name: str) -> int:
     """`audit` must have one slice for this corpus, so that the cost of a job is that of a whole scan."""
     if size_of_files(audit, name, audit.size_of(name)).pairs <= UNSLICED_PAIRS:
         return 1
-    model = CostModel(audit)
+    # The number is recorded, and must also serve if an audit of pairs is later told to scan.
+    model = CostModel(Audit(audit.config | {"motion": audit.config["motion"] | {"search": "corpus"}}))
     samples = [f"generated-{one}" for one in audit.models_of(name, audit.models)]
     scans_s = {one: model.job("scan_motion", {"set": one}).cpu_s for one in (f"corpus-{name}", f"controls-{name}", *samples)}
     # Without slices, one job searches all controls, and the other sets are searched in parts.

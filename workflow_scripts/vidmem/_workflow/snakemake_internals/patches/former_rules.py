@@ -26,7 +26,8 @@ def rename_rule_settings(workflow: Any) -> None:
     settings.overwrite_resources = present_settings(settings.overwrite_resources, _larger_of_each)
     if former := settings.overwrite_resources.get("calibrate_videos"):  # it searched the controls, on a partition with GPUs
         site = {name: former[name] for name in former.keys() - {"mem_mb", "runtime"}}
-        settings.overwrite_resources.setdefault("search_controls", type(former)(site))
+        for rule in ("search_controls", "choose_pairs"):
+            settings.overwrite_resources.setdefault(rule, type(former)(site))
     if groups := workflow.group_settings:
         groups.overwrite_groups = present_settings(groups.overwrite_groups, lambda one, other: other)
 

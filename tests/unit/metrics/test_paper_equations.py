@@ -1,0 +1,110 @@
+"""The public metrics, and the search with the paper's preset, against Equations 1 to 5."""
+
+from dataclasses import replace
+
+import numpy as np
+import pandas as pd
+import pytest
+
+import paper_equations as paper
+from vidmem import metrics
+from vidmem._extract.clip_features import ClipFeatures
+from vidmem._metrics.flow_measures import flow_features
+from vidmem._metrics.natural_motion import PAPER_FILTER, NaturalMotionFilter
+from vidmem._report.paper.protocol import RULE, THRESHOLDS, pair_motion
+from vidmem._search.scores import window_reasons
+from vidmem.errors import VidmemError
+
+
+def descriptors(stream, count):
+    vectors = stream.normal(size=(count, 16))
+    return vectors / np.linalg.norm(vectors, axis=1, keepdims=True)
+
+
+def flows(stream, kinds):
+    """A field for each letter: moving, static, a pan, or a pan behind a few long vectors."""
+    fields = stream.normal(size=(len(kinds), 2, 12, 12))
+    for field, kind in zip(fields, kinds):
+        if kind == "s":
+            field *= 1e-3
+        if kind in "pl":
+            field[:] = 0.01 * field + np.array([1, 0])[:, None, None]
+        if kind == "l":
+            field[:, 0] = 100 * stream.normal(size=(2, 12))
+    return fields
+
+
+def stored(**clips):
+    rows = pd.concat([pd.DataFrame(vars(flow_features(own))) for own in clips.values()], ignore_index=True)
+    spans = {name: (place, 0, len(own)) for place, (name, own) in enumerate(clips.items())}
+    return ClipFeatures(pd.DataFrame(), spans, list(clips.values()), rows, "dis")
+
+
+def test_equation_1(stream):
+    pair = descriptors(stream, 5), descriptors(stream, 5)
+    assert metrics.vsscd(*pair) == pytest.approx(paper.vsscd(*pair))
+
+
+@pytest.mark.parametrize("frames", [1, 7])
+def test_equation_2(stream, frames):
+    pair = descriptors(stream, 5), descriptors(stream, frames)
+    assert metrics.gsscd(*pair).score == pytest.approx(paper.gsscd(*pair))
+
+
+def test_equation_3(stream):
+    fields = flows(stream, "ml")
+    fields[0, :, 5:] = 0
+    one, other = metrics.normalise_flows(fields, "all_pixels")
+    assert one @ other == pytest.approx(paper.flow_similarity(*fields), abs=1e-6)
+
+
+@pytest.mark.parametrize("k", [1, 2, 3, 4])
+def test_equation_4(stream, k):
+    pair = flows(stream, "mmpmm"), flows(stream, "mpmmmsm")
+    assert metrics.ofs_k(*pair, k, "all_pixels").score == pytest.approx(paper.ofs(*pair, k), abs=1e-6)
+
+
+def test_equation_5(stream):
+    fields = flows(stream, "msplm")
+    fields[4] = 0
+    assert metrics.angle_entropy(fields) == pytest.approx([paper.entropy(field) for field in fields])
+    assert metrics.natural_motion(fields).tolist() == paper.dropped(fields) == [False, True, True, True, True]
+
+
+@pytest.mark.parametrize("seed", range(12))
+def test_filtered_scores_are_those_of_the_text(seed):
+    stream = np.random.default_rng(seed)
+    k = 1 + seed % 4
+    sample, video = (flows(stream, stream.choice(list("mmmmmmspl"), count)) for count in (7, 12))
+    expected = paper.ofs(sample, video, k, paper.dropped(sample), paper.dropped(video))
+    natural = metrics.natural_motion(sample), metrics.natural_motion(video)
+    assert metrics.ofs_k(sample, video, k, "all_pixels", natural=natural).score == pytest.approx(expected, abs=1e-6)
+    (found,) = pair_motion([("sample", "video")], [stored(sample=sample, video=video)], k)
+    assert found[:2] == pytest.approx((expected or 0, paper.ofs(sample, video, k)), abs=1e-6)
+
+
+def test_only_the_papers_filter_drops_a_window_for_one_field(stream):
+    features = stored(clip=flows(stream, "smmml"))
+    assert window_reasons(features, "clip", RULE).tolist() == ["static", "", "entropy"]
+    assert not any(window_reasons(features, "clip", replace(RULE, filter=replace(PAPER_FILTER, per_frame=False))))
+
+
+def test_a_pan_scores_zero_and_a_short_clip_has_no_score(stream):
+    features = stored(pan=flows(stream, "ppp"), still=flows(stream, "sss"), short=flows(stream, "mm"))
+    pan, still, short, image = pair_motion([("pan", "pan"), ("still", "still"), ("pan", "short"), ("pan", "image")], [features])
+    assert (pan.ofs, pan.is_pan, still.ofs, still.is_pan) == (0, True, 0, False)
+    assert np.isnan([short.ofs, image.ofs]).all()
+
+
+def test_flags_of_another_clip_are_refused(stream):
+    with pytest.raises(VidmemError, match="a flag for each flow field"):
+        metrics.ofs_k(flows(stream, "mmm"), flows(stream, "mmmm"), natural=(np.zeros(3, bool), np.zeros(3, bool)))
+
+
+def test_the_preset_has_the_settings_of_the_tables_and_keeps_the_search(schema):
+    preset = schema["properties"]["preset"]["presets"]["paper-video"]
+    keys = dict(preset["motion"]["filter"])
+    assert NaturalMotionFilter(keys.pop("static_area"), **keys) == RULE.filter
+    assert (preset["motion"]["k"], preset["motion"]["cosine"]) == (RULE.k, RULE.cosine)
+    assert {kind: preset[kind]["threshold"] for kind in THRESHOLDS} == THRESHOLDS
+    assert "search" not in preset["motion"]
