@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from vidmem._report.exhibits.catalogue import FIGURES, TABLES
+from vidmem._report.exhibits.catalogue import FIGURES, PAPER, TABLES
 
 PAGE = Path(__file__).resolve().parents[2] / "docs/reference/papers.md"
 ROWS = [line[2:-2].split(" | ") for line in PAGE.read_text(encoding="utf-8").splitlines() if line.startswith("| **")]
@@ -14,6 +14,7 @@ DEFINITION = re.compile(r"\[`([\w/]+\.py)::(\w+)`\]\(([^)]+)\)")
 """A link to a function, class or test: the file as it is shown, the name, and the link's target."""
 OUTPUT = re.compile(r"`(\w+\.(?:csv|png))`")
 EXHIBITS = {f"{name}.{ending}": entry for ending, kind in (("csv", TABLES), ("png", FIGURES)) for name, entry in kind.items()}
+EXHIBITS |= PAPER
 
 
 @pytest.mark.parametrize("row", ROWS, ids=lambda row: row[0].split("**")[1])

@@ -1,5 +1,7 @@
 """The folder `paper` of an audit of windows, against plain NumPy on the stored features."""
 
+import re
+
 import numpy as np
 import pandas as pd
 import pytest
@@ -57,6 +59,20 @@ def test_table_3_takes_its_truth_from_the_pairs(results):
         assert set(rows["n_negative"]) == {(pairs[kind] <= threshold).sum()}
         assert 0 < rows["seconds"].iloc[0] < rows["seconds"].iloc[1]
     assert (table["auc"].notna() | table["reason"].notna()).all()
+
+
+@pytest.mark.parametrize(
+    ("figure", "rows", "score"),
+    [
+        (1, "dataset in ('film', 'gameplay')", "gsscd"),
+        (2, "query_flow >= 0 and not is_pan", "ofs"),
+        (3, "dataset == 'photographs'", "gsscd"),
+    ],
+)
+def test_a_figure_shows_the_best_pair_of_its_kind(results, figure, rows, score):
+    best = pd.read_csv(results / "paper/pairs.csv").query(f"pair == 'matched' and {rows}")[score].max()
+    shown = re.findall(r"(?:GSSCD|OFS-3) (-?\d\.\d+)", (results / f"paper/figure{figure}.svg").read_text())
+    assert any(abs(float(value) - best) < 0.006 for value in shown)
 
 
 def test_printed_tables_state_their_method_and_the_labels_of_models(results):

@@ -19,6 +19,7 @@ if TYPE_CHECKING:
     from ._metrics.content import FrameMatch, gsscd, sscd, vsscd
     from ._metrics.flow_measures import angle_entropy
     from ._metrics.literature import DatasetSimilarity, PixelRate, carlini_rate, dataset_similarity, f_mem
+    from ._metrics.magnitudes import content_magnitude, motion_magnitude
     from ._metrics.motion import WindowMatch, best_window, normalise_flows, ofs_k, ofs_windows
     from ._metrics.natural_motion import natural_motion
 
@@ -34,9 +35,11 @@ __all__ = [
     "auc_interval",
     "best_window",
     "carlini_rate",
+    "content_magnitude",
     "dataset_similarity",
     "f_mem",
     "gsscd",
+    "motion_magnitude",
     "natural_motion",
     "negatives_needed",
     "normalise_flows",

@@ -44,7 +44,7 @@ RECIPES: dict[str, int | str] = {
     "list_shards": "709328a5fda3",
     "list_prompts": 2,
     "list_negatives": 2,
-    "fit_detectors": 3,
+    "fit_detectors": 4,
     "convert_model": 2,
     "train_index": "519eea05d17f",
     "fill_index": "7347eb6d2c18",
