@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 import numpy as np
 import pandas as pd
@@ -190,7 +190,7 @@ def partial_filter(rule: NaturalMotionFilter, parts: str) -> NaturalMotionFilter
     """
     names = [] if parts == "none" else parts.split("+")
     limits = ("static", "static_magnitude", "affine", "entropy")
-    kept = {name: getattr(rule, name) if name.partition("_")[0] in names else None for name in limits}
+    kept: dict[str, Any] = {name: getattr(rule, name) if name.partition("_")[0] in names else None for name in limits}
     return replace(rule, **kept)
 
 

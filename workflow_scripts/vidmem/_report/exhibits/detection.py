@@ -48,7 +48,7 @@ def make(run: Run) -> None:
         tables = {name: run.parts(f"detection/tables/{name}.parquet") for name in JUDGED}
     else:
         tables = judged_tables(run, probed)
-    labels = {name: about["label"] for name, about in run.models.items()}
+    labels = {name: run.label_of(name) for name in run.models}
     for kind, name in (("content", "table3_content_detection"), ("motion", "table4_motion_detection")):
         run.save_table(name, tables[kind], detection_exhibit(tables[kind], kind, run.interval.level, labels))
     run.save_table("not_done", tables["not_done"])
