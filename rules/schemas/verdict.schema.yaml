@@ -237,7 +237,8 @@ properties:
             generated: {$ref: "#/$defs/covered"}
             part:
               description: >-
-                Present if the key fraction left training items out. All answers, rates and other counts are then about this part alone.
+                Present if the key fraction or repeated_captions left training items out.
+                All answers, rates and other counts are then about this part alone.
               type: object
               additionalProperties: false
               required: [n_searched, n_listed, share, sources]
@@ -253,7 +254,14 @@ properties:
                     type: object
                     additionalProperties: false
                     required: [name, fraction, seed]
-                    properties: {name: {type: string}, fraction: {type: number}, seed: {type: integer}}
+                    properties:
+                      name: {type: string}
+                      fraction: {type: number}
+                      seed: {type: integer}
+                      repeated_captions:
+                        description: >-
+                          The source's key of that name. The part is then not random: fraction is its measured size, and seed is 0.
+                        type: object
             baseline_s: {type: number, description: Mean length of the negatives of whole videos.}
             sha256: {type: string, description: Hash of the fingerprints of the corpus's files.}
             recall:

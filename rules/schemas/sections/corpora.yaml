@@ -87,6 +87,16 @@ $defs:
         description: Seed of that sample, 0 unless stated. The seed of the run does not change which files are needed.
         type: integer
         minimum: 0
+      repeated_captions:
+        expert: true
+        kinds: captioned_kinds
+        description: Reads only some videos of the most repeated captions of a published list (docs/reference/corpora.md).
+        type: object
+        additionalProperties: false
+        required: [captions, videos]
+        properties:
+          captions: {type: integer, minimum: 1, description: Maximum captions. Those beyond prompts.limit are spares.}
+          videos: {type: integer, minimum: 1, description: Maximum videos of each caption.}
       fps:
         description: Sampling rate in Hz. Match the model's training frame rate.
         type: number

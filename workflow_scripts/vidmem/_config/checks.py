@@ -140,6 +140,7 @@ def _check_regions(config: Config) -> None:
 HINTS = {
     "root": "paths of a list are those of its own folder; a folder is its own root",
     "recover": "its files have no listed hash",
+    "repeated_captions": "fraction reads a random part of any source",
 }
 """Keys that only some kinds of sources take -> hint of the error for other kinds."""
 
@@ -150,8 +151,9 @@ def check_sources(config: Config, schema: Config) -> None:
         for source in corpus["sources"]:
             where = f"config key corpora.{name}.sources ({source['name']})"
             _check_repository(source, where)
+            _check_part(source, where)
             for key, known in kinds.items():
-                if source[key] and isinstance(known, list) and source["kind"] not in known:
+                if source.get(key) and isinstance(known, list) and source["kind"] not in known:
                     raise VidmemError(f"{key} with a kind of {', '.join(known)}", source["kind"], where, HINTS[key])
 
 
@@ -180,6 +182,16 @@ def check_reading(config: Config) -> None:
         checked_levels(keys.get("levels", "auto"), f"config key {name}.levels")
 
 
+def _check_part(source: Config, where: str) -> None:
+    if "repeated_captions" not in source:
+        return
+    if stated := [key for key in ("fraction", "fraction_seed") if key in source]:
+        raise VidmemError("one way to choose a part", f"repeated_captions and {stated[0]}", where, "remove one of them")
+    if source["split"] == "heldout":
+        hint = "use fraction, because a baseline needs a random sample"
+        raise VidmemError("repeated_captions for training data", "split: heldout", where, hint)
+
+
 def _check_repository(source: Config, where: str) -> None:
     if bool(source["repository"]) != bool(source["revision"]):
         hint = "give both: a commit hash pins what is fetched"
@@ -193,8 +205,9 @@ def _check_repository(source: Config, where: str) -> None:
 
 def _check_prompts(name: str, prompts: Config) -> None:
     where = f"config key models.{name}.prompts"
-    if prompts["file"] and prompts["rank"] == "curated":
-        raise VidmemError("rank: curated for captions of the corpus", f"file: {prompts['file']}", where, "give one of both")
+    if prompts["file"] and prompts["rank"] != "copies":
+        expected = f"rank: {prompts['rank']} for captions of the corpus"
+        raise VidmemError(expected, f"file: {prompts['file']}", where, "give one of both")
     if prompts["columns"] and not prompts["file"]:
         raise VidmemError("a file that has these columns", prompts["columns"], f"{where}.columns")
 

@@ -22,6 +22,7 @@ from .folders.folder import NO_FOOTAGE
 from .items.item import DOWNLOADED, HASHES, Item, Place
 from .items.places import PAGE, parse_part
 from .layouts import LAYOUTS
+from .repeated_captions import CAPTION_ROWS, LIST_ROWS
 
 SLACK_S, SLACK_SHARE = 1.0, 0.02  # lists round durations to whole seconds; only some files count the last frame
 TELLING = ("mismatch", "skipped", "undecodable", "missing")
@@ -112,6 +113,8 @@ def listed_otherwise(path: File, expect: tuple[tuple[str, str], ...]) -> tuple[s
             differs, noticed = False, f"its {what.removeprefix(DOWNLOADED)} was not checked: the list has that of the download"
         elif what in HASHES:
             differs = hash_of(path, what) != value
+        elif what in (CAPTION_ROWS, LIST_ROWS):
+            continue  # these describe the list, and not the file
         else:
             differs, unknown = _differs(path, what, value)
             noticed = unknown or noticed

@@ -1,6 +1,7 @@
 """The part of a source that its key `fraction` states: a seeded random sample, which every larger fraction contains.
 
-Whether an item belongs to it depends only on its listed name and on the seed. Standard library only.
+Whether an item belongs to it depends only on its listed name and on the seed. A part by `repeated_captions` is chosen in
+the module of that name, and kept in the same way. Standard library only.
 """
 
 from __future__ import annotations
@@ -18,6 +19,7 @@ from ..errors import VidmemError
 from .items.item import UNREAD, Item
 from .layouts import LAYOUTS
 from .listing_files import Line, digest_lists, drafting, folder_of_run, publish, read_lines
+from .repeated_captions import choose_by_captions
 
 _NAMED_BY: dict[str, tuple[str, Callable[[str], str]]] = {"webvid": ("videoid", listed_key), "openvid": ("video", str)}
 """Layouts with one item a row, all of the source's split -> the column of its name, and what turns the cell into the name.
@@ -29,7 +31,7 @@ _LEFT_OUT = "left-out.json"
 
 def is_partial(source: Mapping[str, Any]) -> bool:
     """Whether only a part of a source is read."""
-    return bool(source.get("fraction", 1) < 1)
+    return "repeated_captions" in source or bool(source.get("fraction", 1) < 1)
 
 
 def is_in_part(name: str, source: Mapping[str, Any]) -> bool:
@@ -48,7 +50,9 @@ def part_items(source: dict) -> Iterator[Item]:
     Raises:
         VidmemError: the list is wrong, or it has items and none of them is in the part.
     """
-    return _part_items(source, Counter())
+    items = _part_items(source, Counter())
+    # Its first item takes as long as all, so it is kept even if the caller stops there.
+    return iter(list(items)) if "repeated_captions" in source else items
 
 
 def count_left_out(source: dict) -> Counter[str]:
@@ -91,6 +95,15 @@ def _part_items(source: dict, left_out: Counter[str]) -> Iterator[Item]:
 
 def _chosen(source: dict, left_out: Counter[str]) -> Iterator[Item]:
     """Yield the items of the part from the list itself, and count the others by split."""
+    if "repeated_captions" not in source:
+        return _drawn(source, left_out)
+    items, n_rows = choose_by_captions(source)
+    left_out[source["split"]] += n_rows - len(items)
+    return iter(items)
+
+
+def _drawn(source: dict, left_out: Counter[str]) -> Iterator[Item]:
+    """The same for a random part."""
     from .formats.published_layouts import listed_rows
 
     def takes(name: str, split: str) -> bool:

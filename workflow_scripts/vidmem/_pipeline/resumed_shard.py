@@ -72,13 +72,14 @@ class ShardJob:
         """The job of the object `snakemake` of a script."""
         method = {name: value for name, value in job.params.items() if name not in _OF_THE_LISTING}
         clips = job.input.get("clips")
+        sources = job.config["corpora"][corpus]["sources"]
         own = cls(
             folder=Path(job.output[0]).parents[2] / "extracted" / f"corpus-{corpus}",
             shard=int(job.wildcards.shard.removeprefix(PAIRED)),
             shards=shards,
             method=json.dumps(method, sort_keys=True),
             recipe=job_recipe(job.params, Path(job.log[0])) + (recipe_of(clips) if clips else ""),
-            may_grow=any("fraction" in source for source in job.config["corpora"][corpus]["sources"]),
+            may_grow=any("fraction" in source or "repeated_captions" in source for source in sources),
         )
         if not job.wildcards.shard.startswith(PAIRED):
             return own

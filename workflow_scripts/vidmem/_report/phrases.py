@@ -133,7 +133,12 @@ def searched_share(part: Mapping[str, Any]) -> str:
     """
     share = Context(prec=2, rounding=ROUND_DOWN).divide(100 * part["n_searched"], part["n_listed"])
     listed = f"{'about ' * ('estimated' in part)}{part['n_listed']:,}"
-    return f"{share:f} % of the training data ({part['n_searched']:,} of {listed} items)"
+    chosen = ", chosen by repeated captions" if _is_by_captions(part) else ""
+    return f"{share:f} % of the training data ({part['n_searched']:,} of {listed} items{chosen})"
+
+
+def _is_by_captions(part: Mapping[str, Any]) -> bool:
+    return any("repeated_captions" in source for source in part.get("sources", ()))
 
 
 ONLY_PAIRS = "Motion was compared in pairs: each sample with one training video. Nothing else was searched by motion."
@@ -146,7 +151,10 @@ def pairs_warnings(models: Iterable[Mapping[str, Any]]) -> list[str]:
 
 def part_warning(part: Mapping[str, Any]) -> str:
     """The sentences that stand beside every result on a part."""
-    return f"Only {searched_share(part)} was searched. This audit says nothing about copies of the rest."
+    warning = f"Only {searched_share(part)} was searched. This audit says nothing about copies of the rest."
+    if _is_by_captions(part):
+        warning += " The part is not a random sample, so its rates do not hold for other captions."
+    return warning
 
 
 def lost_seconds(model: Mapping[str, Any], allowed: float, kind: str = "motion") -> list[str]:

@@ -34,17 +34,25 @@ def save_part_files(corpora: Mapping[str, dict], folder: Path) -> None:
         for name, corpus in corpora.items():
             for source in map(located, corpus["sources"]):
                 present = Counter[bool]()
+                captions = Counter[str]()
                 for item in listed_items(source):
                     is_present = _is_present(item)
                     present[is_present] += 1
+                    if "repeated_captions" in source:
+                        captions[item.caption.strip()] += is_present
                     texts = (name, item.source, item.split, item.name, readable(item.path), item.url)
                     writer.writerow([*map(guard_text, texts), is_present])
-                lines.append(f"{name}/{source['name']}: {_counts(source, present)}\n")
+                lines.append(f"{name}/{source['name']}: {_counts(source, present)}{_caption_counts(captions)}\n")
     save_text(folder / "part.txt", "".join(lines))
 
 
 def _is_present(item: Item) -> bool:
     return LAYOUTS[item.kind].recorded or bool(file_state(item))
+
+
+def _caption_counts(videos: Counter[str]) -> str:
+    """How many captions can give a prompt with a video, from the number of the present videos of each."""
+    return f" Captions with a video here: {len(+videos):,} of the {len(videos):,} most repeated." if videos else ""
 
 
 def _counts(source: dict, present: Counter[bool]) -> str:

@@ -18,6 +18,7 @@ def registered_names() -> dict[str, list[str]]:
         "baselines": baselines(),
         "source_kinds": list(LAYOUTS),
         "rooted_kinds": [name for name, layout in LAYOUTS.items() if layout.rooted],
+        "captioned_kinds": [name for name, layout in LAYOUTS.items() if layout.columns and layout.columns.caption],
         "hashed_kinds": [name for name, layout in LAYOUTS.items() if layout.hashed],
         "model_families": list(official_families()),
     }  # fmt: skip

@@ -56,7 +56,8 @@ def check_targets(run: Run) -> None:
             raise VidmemError("coverage: whole", "windows", "config key coverage", hint)
         if due & {"write_duplicates", "split"} and any(map(is_partial, run.config["corpora"][corpus]["sources"])):
             hint = "remove it: the lists of files to keep would lack all that lies outside the part"
-            raise VidmemError("a whole corpus to clean or split", "a part of one", "config key fraction", hint)
+            where = "config key fraction or repeated_captions"
+            raise VidmemError("a whole corpus to clean or split", "a part of one", where, hint)
         of_models = {"write_verdict", "write_content", "write_thresholds", "show_literature", "show_paper"}
         if not run.audit.models and due & of_models:
             targets = "inversion" if run.config["inversions"] else "duplicates or split"

@@ -23,6 +23,7 @@ from ..._datasets.formats.published_layouts import LISTS, list_parts
 from ..._datasets.items.guesses import spread
 from ..._datasets.items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, make_item
 from ..._datasets.layouts import LAYOUTS, is_still
+from ..._datasets.repeated_captions import most_items
 from ...errors import VidmemError
 
 FIRST_ITEMS = 1000
@@ -64,7 +65,7 @@ def measure_corpus(config: Config, name: str) -> CorpusSize:
     counts = []
     for source in sources:
         with suppress_file_faults(VidmemError, OSError, ValueError):
-            counts.append(count_source(source).times(source.get("fraction", 1)))
+            counts.append(_count_part(source))
     origin = "lists" if len(counts) == len(sources) else "unknown"
     if origin == "unknown" and name in hints["clips"]:
         origin = "estimate"
@@ -121,6 +122,14 @@ def _stated_count(config: Config, name: str) -> SourceCount:
     items = config["estimate"]["clips"][name]
     heldout = min(items, config["estimate"].get("heldout", {}).get(name, 0))
     return SourceCount(items, heldout, items if config["corpora"][name]["frames"] == 1 else 0)
+
+
+def _count_part(source: Config) -> SourceCount:
+    """About how many items of a source are read; for a part by repeated captions, at most how many."""
+    count = count_source(source)
+    if "repeated_captions" in source:
+        return count.times(min(1, most_items(source) / max(1, count.items)))
+    return count.times(source.get("fraction", 1))
 
 
 def count_source(source: Config) -> SourceCount:
