@@ -2,7 +2,8 @@
 
 import itertools
 
-_IS_CURATED = any(model.get("prompts", {}).get("rank") == "curated" for model in config["models"].values())
+_RANKS_BY_SIGNALS = ("curated", "duplicates")
+_IS_CURATED = any(model.get("prompts", {}).get("rank") in _RANKS_BY_SIGNALS for model in config["models"].values())
 CURATION_PRIORITY = FOR_CONTENT if _IS_CURATED else 0
 CLUSTERED = {"frames": "content", "regions": "regions"}[config["curation"]["by"]]
 CLUSTERED_SHARDS = f"results/{{run}}/data/corpus-{{corpus}}/shards-{CLUSTERED}.json"
@@ -30,7 +31,7 @@ def unconditional_samples(wildcards):
 
 def ranked_captions(wildcards):
     """File with the static signals of the corpus, if the configuration ranks the prompts of a model by them."""
-    curated = prompt_keys(wildcards).get("rank") == "curated"
+    curated = prompt_keys(wildcards).get("rank") in _RANKS_BY_SIGNALS
     return [f"{audit.root}/prompts/signals-{config['models'][wildcards.model]['corpus']}.parquet"] if curated else []
 
 

@@ -193,8 +193,9 @@ $defs:
       rank:
         expert: true
         description: >-
-          Order of the captions. copies puts the most duplicated first. curated uses all signals in signals-<corpus>.parquet.
-        enum: [copies, curated]
+          Order of the captions. They go by the stated copies, by the near-duplicates of their videos, by how often the
+          captions repeat, or by all signals (curated). Those without a usable video come last.
+        enum: [copies, duplicates, captions, curated]
         default: copies
       file:
         description: >-

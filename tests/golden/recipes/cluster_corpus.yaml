@@ -8,6 +8,7 @@ outputs:
     combined:
       float64 9: [0.536238, 0.861562, 0.7125, -0.061591, -0.210521]
     copies: '[64, 64, 64, 16, 16, 1, 1, 1, 0]'
+    most_near_duplicates: '[0, 0, 0, 0, 0, 0, 0, 0, 0]'
     n_identical_captions: '[1, 1, 1, 1, 1, 1, 1, 1, 0]'
     n_near_captions: '[0, 0, 0, 0, 0, 0, 0, 0, 0]'
     n_near_duplicate_clips:

@@ -27,6 +27,7 @@ outputs:
     combined:
       float64 4: [0.507752, 0.375, 0.5, 0.5, 0.625]
     copies: '[4, 1, 1, 0]'
+    most_near_duplicates: '[0, 0, 0, 0]'
     n_identical_captions: '[1, 1, 1, 0]'
     n_near_captions: '[2, 2, 2, 3]'
     n_near_duplicate_clips:

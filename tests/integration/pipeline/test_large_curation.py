@@ -12,6 +12,7 @@ from vidmem._base.store import load_table, save_array, save_table, save_table_pa
 from vidmem._base.table_parts import StoredParts
 from vidmem._datasets.items.item import shard_of_clip
 from vidmem._models.prompts.audit_prompts import prompts_of_corpus, prompts_of_shards
+from vidmem._models.prompts.caption_ranks import curated_ranks
 from vidmem._models.prompts.curation import curate, static_signals
 from vidmem._models.prompts.prompt_lists import load_named_lists
 from vidmem._pipeline.curation import caption_tiles, links, pooling
@@ -176,7 +177,7 @@ def test_prompts_of_shards_are_those_of_the_whole_table(corpus, tmp_path, is_ran
     clips = corpus[0]
     ranked = at_once(tmp_path, *corpus).dropna(subset="rank")
     ranks = dict(zip(ranked["prompt"].str.strip(), ranked["rank"])) if is_ranked else None
-    signals = StoredParts(tmp_path / "whole.parquet") if is_ranked else ()
+    by_hash = curated_ranks(StoredParts(tmp_path / "whole.parquet")) if is_ranked else None
     for splits, limit in [(["member"], 0), (["member"], 6), (["heldout"], 5), (["image"], 5)]:
-        found = prompts_of_shards((clips[start::7] for start in range(7)), splits, limit, signals)
+        found = prompts_of_shards((clips[start::7] for start in range(7)), splits, limit, by_hash)
         pd.testing.assert_frame_equal(found, prompts_of_corpus(clips, splits, limit, ranks))

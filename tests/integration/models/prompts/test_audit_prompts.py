@@ -28,7 +28,7 @@ def test_prompts_go_by_a_rank_where_one_is_given(captioned):
     plain = prompts_of_corpus(captioned, ["member", "image"])
     assert list(plain["target"]) == ["c", "a", "b", "d", "f"]
     ranked = prompts_of_corpus(captioned, ["member", "image"], ranks={"a house on a hill": 1, "A cat.": 2, "a dog": 7})
-    assert list(ranked["target"]) == ["f", "a", "c", "b", "d"]  # without a rank: as before, at the end
+    assert list(ranked["target"]) == ["a", "c", "f", "b", "d"]  # f is missing, and the last two have no rank
     assert list(prompts_of_corpus(captioned, ["member", "image"], 2, {"a cat": 1, "a dog": 2})["target"]) == ["b", "c"]
     assert sorted(ranked["prompt_id"]) == sorted(plain["prompt_id"])
 

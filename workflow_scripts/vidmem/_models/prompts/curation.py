@@ -17,10 +17,9 @@ from collections.abc import Iterable, Mapping, Sequence
 import numpy as np
 import pandas as pd
 
-from ..._base.clip_table import REFERENCE_SPLITS
-from ..._base.identity import video_of
 from ..._base.logs import LOGGER
 from .audit_prompts import prompts_of_corpus
+from .caption_ranks import MOST_DUPLICATES, counts_as_training, counts_of, most_by_caption
 from .captions import caption_groups, normalise_caption
 
 SPLITS = ("member", "heldout", "image")
@@ -44,7 +43,7 @@ def static_signals(clips: pd.DataFrame, clusters: pd.DataFrame, caption_similari
 
     Returns:
         One row a caption, and one row a clip without a caption. The columns are those of prompts_of_corpus, availability (of
-        the clip), caption, cluster, cluster_reason, STATIC and the columns of rank_prompts.
+        the clip), caption, cluster, cluster_reason, STATIC, MOST_DUPLICATES and the columns of rank_prompts.
     """
     table = prompts_of_corpus(clips, SPLITS)
     training = clips.loc[counts_as_training(clips), "caption"]
@@ -57,15 +56,15 @@ def static_signals(clips: pd.DataFrame, clusters: pd.DataFrame, caption_similari
     found = clusters.set_index("clip_id").loc[table["target"]].reset_index(drop=True)
     states = clips.set_index("clip_id")["status"].map(AVAILABLE).fillna("unknown")
     table["availability"] = states.loc[table["target"]].to_numpy()
+    duplicates = clusters.set_index("clip_id")["n_near_duplicate_clips"].reindex(clips["clip_id"]).to_numpy(dtype=float)
+    found[MOST_DUPLICATES] = counts_of(table["prompt"], most_by_caption(clips["caption"], duplicates))
     return rank_prompts(pd.concat([table.reset_index(drop=True), found], axis=1).astype({"copies": "Int64"}), STATIC)
 
 
-def counts_as_training(clips: pd.DataFrame) -> pd.Series:
-    """Whether each clip's caption counts as a training caption, which it does once for a video, not for each window.
-
-    Clips whose file cannot be read here count, too: their captions were in the training data all the same.
-    """
-    return clips["split"].isin(REFERENCE_SPLITS) & (clips["clip_id"] == clips["clip_id"].map(video_of))
+def lacks_video(prompts: pd.DataFrame) -> pd.Series:
+    """Whether each prompt's target is an unusable item of the corpus, or one that its list calls gone."""
+    about = prompts.reindex(columns=["availability", "split"], fill_value="")
+    return (about["availability"] == "gone") | ((about["availability"] == "unknown") & about["split"].isin(SPLITS))
 
 
 def add_white_box(table: pd.DataFrame, scores: Mapping[str, pd.DataFrame]) -> pd.DataFrame:
@@ -134,8 +133,8 @@ def rank_prompts(table: pd.DataFrame, signals: Sequence[str] = SIGNALS) -> pd.Da
 
     Every signal ranks the prompts that have it: its highest value has rank 1, and equal values share the mean of their ranks.
     combined is the mean of (rank - 0.5) / number of ranked prompts. The mean is over the signals that the prompt has and that
-    differ between prompts, so a missing signal neither helps nor harms. Equal means are sorted by prompt id. Prompts whose
-    status is not 'ok' have no rank and come last.
+    differ between prompts, so a missing signal neither helps nor harms. Equal means are sorted by prompt id. Prompts without a
+    usable video get the last ranks. Prompts whose status is not 'ok' have no rank and follow them.
 
     Args:
         table: prompt_id, status and the signals; rows in any order.
@@ -189,6 +188,7 @@ def rank_order(parts: Iterable[pd.DataFrame]) -> np.ndarray:
     tables = []
     for part in parts:
         keys = part.filter(["combined", "prompt_id", "source", "line"])
+        keys.insert(0, "lacks_video", lacks_video(part))
         keys.insert(0, "unusable", part["status"] != "ok")
         tables.append(arrow.Table.from_pandas(keys, preserve_index=False))
     table = arrow.concat_tables(tables, promote_options="permissive")

@@ -13,8 +13,9 @@ import pandas as pd
 from ..._base.store import load_table
 from ..._base.table_parts import StoredParts, count_parts, regrouped
 from ..._models.prompts.audit_prompts import CLIP_COLUMNS, first_of_each_caption
+from ..._models.prompts.caption_ranks import counts_as_training
 from ..._models.prompts.captions import ANALYSIS, count_near, normalise_caption, text_hashes
-from ..._models.prompts.curation import SPLITS, counts_as_training
+from ..._models.prompts.curation import SPLITS
 from ..._search.faiss_index import vector_ids
 
 if TYPE_CHECKING:

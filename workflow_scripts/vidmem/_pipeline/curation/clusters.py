@@ -12,6 +12,7 @@ from ..._base.identity import video_of
 from ..._base.logs import LOGGER
 from ..._base.store import load_table
 from ..._base.table_parts import StoredParts
+from ..._models.prompts.caption_ranks import most_by_caption
 from ..._models.prompts.near_duplicates import why_left_out
 from ..._search.faiss_index import shards_and_rows
 
@@ -28,6 +29,7 @@ class Clusters:
     """
 
     def __init__(self, shards: Sequence[Path | str], links: Iterable[pd.DataFrame]) -> None:
+        self._shards = shards
         self._starts = np.cumsum([0, *(StoredParts(path).n_rows for path in shards)])
         n_clips = int(self._starts[-1])
         self._labels = np.arange(n_clips)
@@ -56,6 +58,14 @@ class Clusters:
                 "cluster_reason": reasons.astype("str"),
             }
         )
+
+    def duplicates_by_caption(self) -> pd.Series:
+        """The near-duplicates of each caption's most duplicated video, if it has any; see most_by_caption."""
+        parts = []
+        for path, labels in zip(self._shards, np.split(self._labels, self._starts[1:-1]), strict=True):
+            others = self._n_videos[labels] - 1
+            parts.append(most_by_caption(load_table(path, ["caption"])["caption"][others > 0], others[others > 0]))
+        return pd.concat(parts).groupby(level=0).max()
 
     def _labels_of(self, nodes: pd.Series) -> np.ndarray:
         shards, rows = shards_and_rows(nodes.to_numpy())

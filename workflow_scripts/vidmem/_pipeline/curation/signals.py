@@ -11,6 +11,7 @@ import pandas as pd
 from ..._base.store import stacked
 from ..._base.table_parts import StoredParts, count_parts, regrouped
 from ..._models.prompts.audit_prompts import as_prompts
+from ..._models.prompts.caption_ranks import MOST_DUPLICATES, counts_of
 from ..._models.prompts.captions import normalise_caption
 from ..._models.prompts.curation import (
     AVAILABLE,
@@ -41,6 +42,7 @@ def signal_parts(
     near = np.zeros(targets.n_rows, np.int64)
     for tile in tiles:
         near[tile["first_row"]] += tile["n_near_captions"].to_numpy()
+    duplicates = clusters.duplicates_by_caption()
 
     def signals_of(clips: pd.DataFrame) -> pd.DataFrame:
         has_text = clips["text"] != ""
@@ -51,7 +53,9 @@ def signal_parts(
             n_near_captions=pd.Series(near[clips["first_row"]], dtype="Int64").where(has_text),
             availability=clips["status"].map(AVAILABLE).fillna("unknown"),
         )
-        return table.join(clusters.of(clips, min_information))
+        table = table.join(clusters.of(clips, min_information))
+        table[MOST_DUPLICATES] = counts_of(clips["caption"], duplicates)
+        return table
 
     return _ranked(lambda: map(signals_of, targets), STATIC, beside)
 

@@ -10,6 +10,7 @@ import pandas as pd
 from ... import __version__
 from ..._base.identity import hash_text
 from ..._base.text import on_one_line
+from ..._models.prompts.curation import lacks_video
 from .table_files import to_markdown
 
 COLUMNS = {
@@ -38,7 +39,7 @@ COLUMNS = {
     "cluster_reason": "why the target is not in the graph of near-duplicates",
     "line": "line or row of the list",
 }
-COUNTED = ["source", "status", "reason", "label_source", "label", "availability", "licence", "white_box"]
+COUNTED = ["source", "split", "status", "reason", "label_source", "label", "availability", "licence", "white_box"]
 """Columns that the card reads."""
 
 
@@ -64,7 +65,7 @@ configs: [{json.dumps(head)}]
 
 {n_prompts:,} prompts, ranked by how likely they are to trigger memorization in a model trained on this corpus.
 Made by vidmem {__version__}. A high rank marks a prompt worth testing. It is not evidence that a model memorized anything.
-{_absent(groups)}
+{_without_video(groups)}{_absent(groups)}
 ## Contents
 {_counts(groups, ["source", "status", "reason"])}
 {_counts(groups, ["source", "label_source", "label"])}
@@ -100,6 +101,13 @@ def _groups(table: pd.DataFrame) -> pd.DataFrame:
     """Number of prompts with each combination of the COUNTED columns. white_box says whether they were probed."""
     table = table.assign(white_box=table["white_box"].notna())
     return table.groupby(COUNTED, dropna=False).size().rename("prompts").reset_index()
+
+
+def _without_video(groups: pd.DataFrame) -> str:
+    """Say how many prompts were ranked last for want of their video."""
+    count = groups["prompts"][lacks_video(groups) & (groups["status"] == "ok")].sum()
+    told = f"\n**Prompts without a usable video or image: {count:,}.** They rank last, because no copy of it can be found.\n"
+    return told if count else ""
 
 
 def _absent(groups: pd.DataFrame) -> str:
