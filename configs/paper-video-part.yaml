@@ -1,4 +1,4 @@
-# A first step of the video paper's audit: Tables 1 to 4 for ModelScope on a thousandth of WebVid-10M, on one GPU in one night.
+# The video paper's tables for ModelScope on a random thousandth of WebVid-10M, on one GPU in one night.
 # Videos to get:  vidmem part configs/paper-video-part.yaml
 # Requirements:   vidmem preflight configs/paper-video-part.yaml
 # Cost:           vidmem estimate configs/paper-video-part.yaml
@@ -21,7 +21,7 @@ corpora:
          fraction: 0.1}
 
 models:
-  # The settings of paper-video.yaml, with the 200 captions of the part that are most likely to trigger memorization.
+  # The settings of paper-video.yaml, with 200 captions of the part's most duplicated videos.
   modelscope:
     kind: diffusers
     label: ModelScope
@@ -31,7 +31,7 @@ models:
     path: ali-vilab/text-to-video-ms-1.7b
     revision: 8227dddca75a8561bf858d604cc5dae52b954d01
     dtype: float16
-    prompts: {splits: [member], rank: curated, limit: 200}
+    prompts: {splits: [member], rank: duplicates, limit: 200}
     samples: 4
     steps: 50
     guidance: 9.0

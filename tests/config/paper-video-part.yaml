@@ -24,7 +24,7 @@ models:
     pipeline: TextToVideoSDPipeline
     path: ../../reference_models/text-to-video
     dtype: float32
-    prompts: {splits: [member], rank: curated, limit: 4}
+    prompts: {splits: [member], rank: duplicates, limit: 4}
     samples: 1
     steps: 2
     guidance: 9.0

@@ -29,7 +29,7 @@ models:
     pipeline: TextToVideoSDPipeline
     path: ../../data/checkpoints/TextToVideoSDPipeline
     dtype: float32
-    prompts: &prone {splits: [member], rank: curated, limit: 2}
+    prompts: &prone {splits: [member], rank: duplicates, limit: 2}
     samples: 1
     steps: 2
     guidance: 9.0
@@ -40,8 +40,8 @@ models:
   modelscope-laion:
     <<: *modelscope
     label: ModelScope, LAION prompts
-    prompts: &laion {file: ../../data/laion/memorized_laion_prompts.csv}
-  lavie: &lavie
+    prompts: {file: ../../data/laion/memorized_laion_prompts.csv}
+  lavie:
     kind: diffusers
     label: LaVie
     corpus: webvid-laion
@@ -62,13 +62,31 @@ models:
     fps: 8
     size: [32, 32]
     batch: 4
-  lavie-laion:
-    <<: *lavie
-    label: LaVie, LAION prompts
-    prompts: *laion
-  videocrafter: &videocrafter
+  videocrafter1:
     kind: diffusers
-    label: VideoCrafter
+    label: VideoCrafter1
+    corpus: webvid-laion
+    pipeline: VideoCrafterPipeline
+    checkpoint:
+      layout: videocrafter
+      variant: v1-512
+      file: ../../data/models/videocrafter1.ckpt
+      sha256: null
+      base: ../../data/models/base
+      network: {model_channels: 16, channel_multipliers: [1, 2], residual_blocks: 1, attended: [1], head_width: 8,
+                context_width: 32, temporal_length: 2, norm_num_groups: 4}
+    dtype: float32
+    prompts: *prone
+    samples: 1
+    steps: 2
+    guidance: 12.0
+    frames: 4
+    fps: 8
+    size: [32, 32]
+    batch: 4
+  videocrafter:
+    kind: diffusers
+    label: VideoCrafter2
     corpus: webvid-laion
     pipeline: VideoCrafterPipeline
     checkpoint:
@@ -88,10 +106,6 @@ models:
     fps: 8
     size: [32, 32]
     batch: 4
-  videocrafter-laion:
-    <<: *videocrafter
-    label: VideoCrafter, LAION prompts
-    prompts: *laion
   ramvid:
     kind: diffusers
     label: RaMViD

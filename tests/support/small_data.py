@@ -164,6 +164,7 @@ def make_official(folder: Path) -> None:
     videocrafter = random_weights(videocrafter_names(**TINY_VIDEOCRAFTER | second))
     videocrafter["scale_arr"] = torch.cat([torch.linspace(1, 0.7, 400), torch.full((1000,), 0.7)])
     save_official(folder / "videocrafter2.ckpt", videocrafter, "state_dict")
+    save_official(folder / "videocrafter1.ckpt", random_weights(videocrafter_names(**TINY_VIDEOCRAFTER)), "state_dict")
     save_official(folder / "lavie_base.pt", random_weights(lavie_names(**TINY_LAVIE)), "ema")
     save_official(folder / "ramvid-ucf101.pt", random_weights(ramvid_names(**TINY_RAMVID)))
     for seed, name in enumerate(("celebahq", "ffhq")):

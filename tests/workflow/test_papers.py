@@ -30,6 +30,10 @@ SHARDS = {"shards", "sample_shards"}
 """Keys that follow from the size of a corpus, unless they are stated."""
 LARGE = ("paper-video", "video-dit")
 """Configurations whose corpus gets more than 16 shards."""
+PARTS = ("paper-video-captions", "paper-video-part")
+"""Configurations of a part of WebVid. test_caption_part.py and test_growing_part.py run their small versions."""
+AMOUNTS = ("fps", "fraction", "repeated_captions")
+"""Keys of a source whose numbers a small version may change."""
 
 
 WEBVID = {("webvid", "member", "ok"): 5, ("webvid", "member", "gone"): 1, ("webvid-val", "heldout", "ok"): 4}
@@ -80,7 +84,7 @@ def test_a_small_version_has_the_structure_of_its_configuration(name):
     for key, corpus in full["corpora"].items():
         assert set(corpus) == set(small["corpora"][key])
         sources = (
-            [{k: v for k, v in source.items() if k not in ("fps", "fraction")} for source in side["corpora"][key]["sources"]]
+            [{k: v for k, v in source.items() if k not in AMOUNTS} for source in side["corpora"][key]["sources"]]
             for side in (full, small)
         )
         assert next(sources) == next(sources)
@@ -119,7 +123,7 @@ def test_a_dry_run_plans_everything_without_the_data(bare, run, name):
     )
     kept = {key for key, corpus in config["corpora"].items() if corpus.get("keep_frames", True)}
     assert (jobs.get("read_corpus", 0) > 0) == (bool(kept) and "coverage" not in config)
-    assert ("read_videos" in jobs) == (name in (*LARGE, "paper-video-part", "your-model"))
+    assert ("read_videos" in jobs) == (name in (*LARGE, *PARTS, "your-model"))
     root = f"results/{config['run']}"
     tables = ["table1_metric_validation", "table2_memorization", "table3_content_detection", "table4_motion_detection"]
     frames = [(model.get("frames", 16), config["corpora"][model["corpus"]].get("frames", 16)) for model in models.values()]
@@ -142,8 +146,9 @@ def test_a_dry_run_plans_everything_without_the_data(bare, run, name):
     assert f"{root}/verdict.json" in text
 
 
-def test_the_first_step_measures_as_the_whole_audit():
-    first, whole = read("configs/paper-video-part.yaml"), read("configs/paper-video.yaml")
+@pytest.mark.parametrize("name", PARTS)
+def test_a_part_measures_as_the_whole_audit(name):
+    first, whole = read(f"configs/{name}.yaml"), read("configs/paper-video.yaml")
     for key in ("seed", "coverage", "descriptors", "flow", "content", "motion", "detection"):
         assert first[key] == whole[key], key
     assert first["search"].items() <= whole["search"].items()
@@ -238,7 +243,7 @@ def runnable(folder, name: str) -> str:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", [name for name in SMALL if name != "paper-video-part"])  # see test_growing_part.py
+@pytest.mark.parametrize("name", [name for name in SMALL if name not in PARTS])
 def test_the_small_version_runs_to_every_table_and_figure(stocked, run, name):
     path = runnable(stocked, name)
     run(stocked, "--cores", "2", "--configfile", path)
@@ -250,6 +255,8 @@ def test_the_small_version_runs_to_every_table_and_figure(stocked, run, name):
     untrained = made["reason"].str.startswith("every frame is noise")  # as two of these small networks leave it
     assert (made["status"] == np.where(untrained, "failed", "ok")).all(), made["reason"].unique()
     assert untrained.mean() < 0.5
+    if name == "paper-video":
+        assert pd.read_parquet(root / "prompts/modelscope-laion.parquet")["target"].str.startswith("laion-").all()
     official = {model["checkpoint"]["file"] for model in loaded(config).values() if "checkpoint" in model}
     conversions = [json.loads(path.read_text()) for path in sorted(root.glob("converted/*/conversion.json"))]
     assert sorted(record["file"] for record in conversions) == sorted(file.split("/")[-1] for file in official)

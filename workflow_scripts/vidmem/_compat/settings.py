@@ -52,10 +52,10 @@ def _paper(config: Mapping[str, Any]) -> Iterator[str]:
 def _states(config: Mapping[str, Any], key: str) -> bool:
     """Whether a configuration gives a value to a key such as 'motion.views'."""
     *sections, name = key.split(".")
-    return name in _section(config, *sections)
+    return name in section(config, *sections)
 
 
-def _section(config: Any, *names: str) -> dict[str, Any]:
+def section(config: Any, *names: str) -> dict[str, Any]:
     """Keys of a section at any depth; {} where there is none, or something else in its place."""
     for name in names:
         config = config.get(name) if isinstance(config, Mapping) else None
@@ -64,7 +64,7 @@ def _section(config: Any, *names: str) -> dict[str, Any]:
 
 def _static(config: Mapping[str, Any]) -> Iterator[str]:
     """Put the unit into the name of `motion.filter.static`."""
-    keys = _section(config, "motion", "filter")
+    keys = section(config, "motion", "filter")
     if not isinstance(keys.get("static", ""), (int, float, type(None))):
         return  # not there, or wrong
     value = keys.pop("static")
@@ -73,7 +73,7 @@ def _static(config: Mapping[str, Any]) -> Iterator[str]:
         yield f"{told} not used, because static_area is stated, too"
     elif value == STATIC_MAGNITUDE:
         keys |= {"static_area": None, "static_magnitude": value}
-        _section(config, "motion").setdefault("views", [])  # there were none when the key had this unit
+        section(config, "motion").setdefault("views", [])  # there were none when the key had this unit
         yield (
             f"{told} read as the mean magnitude of the motion, which it was when that was the default. "
             f"Write static_area: null, static_magnitude: {value}; or static_area alone for today's measure"
@@ -86,10 +86,10 @@ def _static(config: Mapping[str, Any]) -> Iterator[str]:
 
 def _sizes(config: Mapping[str, Any]) -> Iterator[str]:
     """Give inversions of another size than their corpus a corpus of that size, from the same sources."""
-    corpora, known = _section(config, "corpora"), _section(config, "estimate", "clips")
-    for name, inversion in _section(config, "inversions").items():
-        former, size = str(_section(inversion).get("corpus")), _section(inversion).get("size")
-        corpus = _section(corpora, former)
+    corpora, known = section(config, "corpora"), section(config, "estimate", "clips")
+    for name, inversion in section(config, "inversions").items():
+        former, size = str(section(inversion).get("corpus")), section(inversion).get("size")
+        corpus = section(corpora, former)
         if not corpus or not isinstance(size, list) or len(size) != 2 or size == corpus.get("size", SIZE):
             continue
         own = f"{former[:36]}-{size[0]}x{size[1]}"
@@ -109,8 +109,8 @@ def _defaults(config: Mapping[str, Any]) -> Iterator[str]:
     if "preset" in config or Path("results", str(config.get("run")), "background").is_dir():
         return
     changed = dict(DEFAULTS)
-    for name, model in _section(config, "models").items():
-        own = OFFICIAL.get(str(_section(model).get("pipeline")), {})
+    for name, model in section(config, "models").items():
+        own = OFFICIAL.get(str(section(model).get("pipeline")), {})
         changed |= {f"models.{name}.{key}": values for key, values in own.items()}
     left = {key: values for key, values in changed.items() if not _states(config, key)}
     if left:

@@ -6,6 +6,7 @@ import time
 from collections.abc import Iterable
 from pathlib import Path
 
+from ..._compat.paper_runs import protocol_file
 from ..run.configuration import tell
 from ..run.context import Run
 from ..sizing.sharding import keep_sharding
@@ -54,6 +55,8 @@ def record_plan(run: Run) -> None:
     if made := [path for job in due for path in job.output if path.startswith(f"{root}/")]:
         makes_data = any(path.startswith(f"{root}/data/") for path in made)
         keep_sharding(run.config, run.notes.gpus if makes_data else 0)
+        if run.notes.protocol and (makes_data or run.notes.protocol["released"]):
+            save_json(protocol_file(run.audit.run), run.notes.protocol)
 
 
 def _take_over(run: Run, kept: Iterable[Job]) -> None:

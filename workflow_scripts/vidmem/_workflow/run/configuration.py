@@ -12,6 +12,7 @@ from typing import Any
 
 from ..._base.machine.gpu_driver import visible_gpus
 from ..._compat.conversions import find_conversions, read_object
+from ..._compat.paper_runs import keep_released_protocol, protocol_of
 from ..._compat.settings import translate
 from ..._config.completion import complete_config, conversion_of, preset_notices
 from ..._config.coverage import has_only_pairs, why_not_whole
@@ -45,6 +46,7 @@ class StartNotes:
         folder_keys: the keys of the configuration that follow from the contents of the user's folders.
         gpus: the number of GPUs that the audit is sharded for.
         notices: what this start was the first to say about the configuration.
+        protocol: for an audit of the video paper, whether it keeps the protocol of a release; see `protocol_of`.
     """
 
     name: str
@@ -52,6 +54,7 @@ class StartNotes:
     folder_keys: dict[str, Any] = field(default_factory=dict)
     gpus: int = 0
     notices: list[str] = field(default_factory=list)
+    protocol: dict[str, Any] = field(default_factory=dict)
 
     def file(self, kind: str, ending: str = "json") -> Path:
         """Where the notes of a kind are kept."""
@@ -106,6 +109,8 @@ def settle_config(config: Config, invocation: Invocation, home: Path) -> StartNo
     notices += translate(config)
 
     notes = StartNotes(str(config.get("run")))
+    notes.protocol = protocol_of(config, [(origin.file, origin.content) for origin in given])
+    kept_protocol = keep_released_protocol(config, notes.protocol)
     trainings = place_trainings(config, {} if is_main else read_object(notes.file("checkpoints")))
     notes.checkpoints = trainings.patterns
     notes.gpus = spread(config, lambda: _usable_gpus(invocation))
@@ -117,6 +122,7 @@ def settle_config(config: Config, invocation: Invocation, home: Path) -> StartNo
     if is_main:
         notes.tell_once(loose_notices(completed))
         tell(preset_notices(completed, schema))  # at every start: the name of the preset promises other values
+        tell(kept_protocol)  # likewise, because the file states other values
         if unmet := why_not_whole(completed):
             tell([f"The {unmet}."])
         if has_only_pairs(config.get("motion", {})) and not has_only_pairs(completed["motion"]):
