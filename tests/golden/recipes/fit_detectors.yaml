@@ -49,8 +49,8 @@ outputs:
     quantities.stability.over_frames: '"mean"'
     step: '1'
   detection/tiny-text.one_step.parquet:
-    prompt: 9 values, sha256 1a0327c83918
-    prompt_id: 9 values, sha256 ed153b03ee1f
-    target: 9 values, sha256 a68c97f08409
+    prompt: 9 values, sha256 5ba62ff866b1
+    prompt_id: 9 values, sha256 f1885b55ad9b
+    target: 9 values, sha256 420671948e3e
     value:
-      float64 9: [5.23811, 11.1967, 8.02683, -6.64898, 4.98482]
+      float64 9: [5.23811, 11.6401, 8.87549, -8.1457, 6.27993]
