@@ -46,13 +46,14 @@ descriptors: {preset: sscd-mixup-288, batch: 256}
 flow: {estimator: raft-large, side: 256, grid: 64}
 content: {metric: gsscd, threshold: 0.4, samples: any}
 motion:
+  search: pairs  # each sample with one training video, so that only these need RAFT
   metric: ofs_k
   k: 3
   cosine: all_pixels
   threshold: 0.5
   samples: any
   views: []
-  filter: {static_area: null, static_magnitude: 0.0005, affine: null, entropy: 1.0}
+  filter: {static_area: null, static_magnitude: 0.0005, affine: null, entropy: 1.0, per_frame: true}
 detection: {negatives: {file: ../data/laion/unmemorized_laion_prompts.csv, count: 500}}
 search: {method: exact, gpu: true}
 controls: {clips: 200, twins: 200, camera: 200}

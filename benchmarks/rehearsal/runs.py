@@ -107,6 +107,7 @@ def configuration(run: Run, videos: Path) -> dict:
     config["search"]["gpu"] = False
     config["descriptors"] = {"preset": "sscd-160"}
     config["flow"]["estimator"] = "dis"
+    del config["motion"]["search"]  # the scan of motion is the costlier case, and other audits have it
 
     webvid = config["corpora"][CORPUS]
     sources = [source for source in webvid["sources"] if source["kind"] == "webvid"]
@@ -121,7 +122,8 @@ def configuration(run: Run, videos: Path) -> dict:
     config["detection"]["negatives"] = {"file": "negatives.csv", "count": 4}
     sections = load_schema(ROOT / "rules/schemas/config.schema.yaml")["properties"]
     controls = config["controls"]
-    controls["clips"] += controls["camera"] // 2  # camera moves need images, so edits stand for them; a clip gives two or three
+    controls["clips"] += controls["camera"] // 2  # edits stand for the camera moves; a clip gives two or three
+    controls["camera"] = 0
     for section, keys in {"calibration": ["negatives"], "controls": ["clips", "twins"]}.items():
         stated = config.setdefault(section, {})
         for key in keys:

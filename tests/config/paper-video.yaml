@@ -129,13 +129,14 @@ descriptors: {preset: sscd-distilled-160, batch: 32}
 flow: {estimator: dis, side: 128, grid: 16}
 content: {metric: gsscd, threshold: 0.4, samples: any}
 motion:
+  search: pairs
   metric: ofs_k
   k: 3
   cosine: all_pixels
   threshold: 0.5
   samples: any
   views: []
-  filter: {static_area: null, static_magnitude: 0.0005, affine: null, entropy: 1.0}
+  filter: {static_area: null, static_magnitude: 0.0005, affine: null, entropy: 1.0, per_frame: true}
 detection: {negatives: {file: ../../data/laion/unmemorized_laion_prompts.csv, count: 3}}
 search: {method: exact, index: Flat, parameters: "", train: 1000, gpu: false}
 controls: {clips: 2, twins: 2, camera: 2}

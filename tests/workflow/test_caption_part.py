@@ -46,8 +46,10 @@ def test_the_lists_name_a_few_videos_and_these_give_table_2(project, run):
     assert prompts["target"][0].startswith(f"webvid-{needed['name'][3]}-")
     assert "1 of 5 training captions have no usable video" in (root / "logs/list_prompts/modelscope.log").read_text()
     assert "without a usable video or image: 1." in (root / "prompts/curated-webvid.md").read_text()
-    assert "modelscope" in set(pd.read_csv(root / "tables/table2_memorization.csv")["model"])
-    outputs = ("content.txt", "statement.md", "report.html", "tables/table2_memorization.md")
+    (row,) = pd.read_csv(root / "paper/table2.csv").itertuples()
+    assert (row.label, row.dataset, row.n_prompts) == ("ModelScope", "webvid", 3)
+    assert row.n_samples == row.content_n == row.motion_n == row.motion_mismatched_n
+    outputs = ("content.txt", "statement.md", "report.html", "tables/table2_memorization.md", "paper/table2.md")
     for text in (printed, *((root / name).read_text() for name in outputs)):
         assert "(7 of 400 items, chosen by repeated captions) was searched" in " ".join(text.split())
     schema = yaml.safe_load((ROOT / "rules/schemas/verdict.schema.yaml").read_text())

@@ -53,9 +53,13 @@ def test_a_part_gives_the_tables_and_grows_without_decoding_a_video_again(projec
             write_clip(folder / path, number)
         return missing
 
+    def with_flow():
+        return set(pd.concat(map(pd.read_parquet, root.glob("data/corpus-webvid/*.flows.parquet")))["clip_id"])
+
     first = obtain_videos()
     n_first = (first["split"] == "member").sum()
     check_answer(root, start(), n_first)
+    paired_before = with_flow()
 
     config["corpora"]["webvid"]["sources"][0]["fraction"] *= 2
     config["shards"] = 2
@@ -63,12 +67,13 @@ def test_a_part_gives_the_tables_and_grows_without_decoding_a_video_again(projec
     assert len(further)
     check_answer(root, start(), n_first + len(further))
     assert extracted(root, "read_videos/webvid") == (len(first), len(further))
-    assert extracted(root, "flow_videos/corpus-webvid") == (len(first), len(further))
+    paired = with_flow()
+    assert extracted(root, "flow_videos/corpus-webvid") == (len(paired & paired_before), len(paired - paired_before))
 
     config["models"]["second"] = config["models"]["modelscope"] | {"label": "Second", "steps": 3}
     jobs = parse_job_stats(start("--quiet", "host", "--dry-run"))
     assert "read_videos" not in jobs
-    assert jobs["flow_videos"] == jobs["generate_clips"] == 1  # those of the new samples
+    assert (jobs["generate_clips"], jobs["flow_videos"]) == (1, 3)  # the new samples, their paired videos, and the controls
 
 
 @pytest.mark.slow

@@ -59,12 +59,20 @@ def test_decoding_is_cpu_work_at_the_size_of_the_videos(shipped, tmp_path):
 
 def test_a_stated_rate_replaces_the_assumed_one_and_finished_jobs_replace_both(shipped, tmp_path):
     config = shipped("paper-video", gpu={"flows_per_s": 50}, seconds={"ramvid": 2.0})
+    del config["motion"]["search"]
     assert priced(config, tmp_path, "flow_videos").gpu_s == pytest.approx(10.7e6 * (18 * 8 - 1) / 50, rel=0.01)
     assert priced(config, tmp_path, "generate_clips").gpu_s > 1000 * 250 * 2.0
     folder = tmp_path / "paper-video/benchmarks/flow_videos"
     folder.mkdir(parents=True)
     (folder / f"corpus-{WEBVID}.7.tsv").write_text("s\n90000\n")
     assert priced(config, tmp_path, "flow_videos").seconds.high == pytest.approx(90000 * config["shards"], rel=0.01)
+
+
+def test_the_papers_pairs_need_at_most_100_gpu_hours_of_raft_and_no_scan(shipped, tmp_path):
+    config = shipped("paper-video")
+    of_own_videos_s = 4 * 500 * (18 * 8 - 1) / 100
+    assert of_own_videos_s < priced(config, tmp_path, "flow_videos").gpu_s <= 100 * 3600
+    assert size_audit(config).model.jobs("scan_motion") == []
 
 
 def test_only_the_stated_items_are_held_out(shipped, tmp_path):

@@ -114,15 +114,15 @@ def _check_parts(now: Mapping[str, Any], before: Mapping[str, Any]) -> None:
     mine, theirs = part_of(now), part_of(before)
     if (mine and mine["sources"]) != (theirs and theirs["sources"]):
         got = f"{_part_in_words(mine)} now, and {_part_in_words(theirs)} before"
-        hint = "audit both models with the same fraction and fraction_seed"
+        hint = "audit both models with the same fraction and fraction_seed, or repeated_captions"
         raise VidmemError("verdicts on the same part of the training data", got, "against: corpus", hint)
 
 
 def _part_in_words(part: Mapping[str, Any] | None) -> str:
     if not part:
         return "all of the training data"
-    seeds = sorted({source["seed"] for source in part["sources"]})
-    return f"{searched_share(part)} with seed {', '.join(map(str, seeds))}"
+    seeds = sorted({source["seed"] for source in part["sources"] if "repeated_captions" not in source})
+    return f"{searched_share(part)} with seed {', '.join(map(str, seeds))}" if seeds else searched_share(part)
 
 
 def _check_definitions(name: str, now: Mapping[str, Any], before: Mapping[str, Any]) -> None:

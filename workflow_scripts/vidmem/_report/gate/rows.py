@@ -9,7 +9,7 @@ import pandas as pd
 
 from ..._base.text import on_one_line, percent
 from ..notes import Model, review_notes
-from ..phrases import part_of, part_warning
+from ..phrases import pairs_warnings, part_of, part_warning
 
 COLUMNS = ["model", "kind", "rule", "before", "now", "n", "counted", "new", "gone", "difference", "low", "high", "p",
            "allowed", "passes", "note", "test"]  # fmt: skip
@@ -39,6 +39,7 @@ def gate_text(table: pd.DataFrame, models: Mapping[str, Model] | None = None) ->
         lines += [f"      {on_one_line(name)}: {note.text}" for note in review_notes(model) if note.kind == "reviewed"]
         if part := part_of(model):
             lines.append(f"      {on_one_line(name)}: {part_warning(part)}")
+    lines += [f"      {warning}" for warning in pairs_warnings(models.values())]
     passed = table["passes"].all()
     scope = " on the searched part" * any(map(part_of, models.values()))
     return "\n".join([*lines, f"The models pass the gate{scope}." if passed else "The models fail the gate."])
