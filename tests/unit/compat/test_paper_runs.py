@@ -6,6 +6,7 @@ from pathlib import Path
 import pandas as pd
 import pytest
 
+from refusals import refused
 from vidmem._base.store import save_json, save_table
 from vidmem._compat.paper_runs import keep_released_protocol, protocol_file, protocol_of
 from workflow_helpers import ROOT, config_in
@@ -27,7 +28,6 @@ def store(run, models=(), rows=2000):
 def start(name, run):
     """The configuration and the notices of a start with `--config run=`, which leaves its record."""
     stated = config_in(ROOT, f"configs/{name}.yaml")
-    stated["motion"]["search"] = "pairs"
     config = stated | {"run": run}
     protocol = protocol_of(config, [(Path("copy.yaml"), stated)])
     save_json(protocol_file(run), protocol)
@@ -73,3 +73,12 @@ def test_another_stored_audit_takes_the_rank_that_its_user_states():
     store("mine")
     config = {"run": "mine", "models": {"one": {"prompts": {"rank": "duplicates"}}}}
     assert keep_released_protocol(config, protocol_of(config, [(Path("audit.yaml"), config)])) == []
+
+
+def test_a_damaged_or_lost_record_does_not_make_a_new_run_a_released_one():
+    start("paper-video", "new")
+    save_table("results/new/data/corpus-webvid/paired-0.clips.parquet", pd.DataFrame({"clip_id": ["a"]}))
+    protocol_file("new").write_text("")
+    refused(lambda: start("paper-video", "new"), "cannot be read")
+    protocol_file("new").unlink()
+    assert start("paper-video", "new")[1] == []

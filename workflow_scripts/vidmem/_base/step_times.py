@@ -12,7 +12,10 @@ from typing import NamedTuple
 
 import pandas as pd
 
-from .store import load_tables, save_table
+from ..errors import VidmemError
+from .logs import LOGGER
+from .machine.faults import raise_if_machine_fault
+from .store import load_table, save_table, stacked
 
 _COLUMNS = ["clip_id", "step", "seconds", "device"]
 
@@ -49,5 +52,11 @@ def save_times(path: Path, times: Mapping[str, StepTimes]) -> None:
 
 def load_times(guidance_files: Iterable[Path | str]) -> pd.DataFrame:
     """The times of those shards that have some: clip_id, step, seconds, device."""
-    paths = [path for path in map(times_file, guidance_files) if path.exists()]
-    return load_tables(paths) if paths else pd.DataFrame(columns=_COLUMNS)
+    tables = []
+    for path in filter(Path.exists, map(times_file, guidance_files)):
+        try:
+            tables.append(load_table(path))
+        except VidmemError as error:  # only a new generation could repair it
+            raise_if_machine_fault(error)
+            LOGGER.warning("%s is damaged, so its times are left out", path)
+    return stacked(tables) if tables else pd.DataFrame(columns=_COLUMNS)

@@ -12,6 +12,7 @@ from copy import deepcopy
 from pathlib import Path
 from typing import Any
 
+from ..errors import VidmemError
 from .conversions import read_object
 from .settings import section
 
@@ -36,6 +37,9 @@ def protocol_of(config: Mapping[str, Any], files: Iterable[tuple[Path | None, Ma
 
     Returns:
         `released`: whether a release began the run. If so, also which of the changed `models` it has, and its `ramvid_samples`.
+
+    Raises:
+        VidmemError: the record is damaged.
     """
     names = [config.get("run"), *(name for path, content in files for name in (path and path.stem, content.get("run")))]
     file = protocol_file(str(config.get("run")))
@@ -43,7 +47,10 @@ def protocol_of(config: Mapping[str, Any], files: Iterable[tuple[Path | None, Ma
         return {"released": False} if _ranked_by_duplicates(config) else {}
     if recorded := read_object(file):
         return recorded
-    if not any(file.parent.glob("*/*")):
+    if file.exists():  # a guess could replace all samples
+        hint = 'if 0.6.0 or an earlier release began this run, delete the file; else write {"released": false} into it'
+        raise VidmemError("the record of the run's protocol", "a file that cannot be read", str(file), hint)
+    if not any(file.parent.glob("*/*")) or any(file.parent.glob("*/paired-*")):  # no release had such shards
         return {"released": False}
     root = file.parents[1]
     planned = section(read_object(root / "sharding.json"), "corpora", _CORPUS, "samples")
