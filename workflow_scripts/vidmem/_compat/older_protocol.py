@@ -79,7 +79,10 @@ def _why_other_prompts(name: str, now: Model, before: Model) -> str:
     n_missing = now["training"]["n_clips"] - now["training"]["n_compared"]
     n_missing += now.get("unusable", {}).get("held_out", {}).get("n", 0)
     n_replaced = len({*before["prompts"]} - {*now["prompts"]})
-    return "the prompts differ, because captions whose video is missing now come last" if n_replaced <= n_missing else ""
+    if n_replaced > n_missing:
+        return ""
+    # The older verdict does not say which of its prompts had a video, or how they were chosen.
+    return f"{n_replaced} prompts differ: captions whose video is missing now come last, or you have changed the prompts"
 
 
 def is_released_model(now: Model, before: Model) -> bool:

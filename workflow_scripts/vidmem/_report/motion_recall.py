@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from .._config.coverage import has_only_pairs
 from .._decide.answers import UNDEFINED
 from .._decide.results import Results
 from .._search.motion_rivals import LARGE_CORPUS
@@ -25,9 +26,12 @@ def recall_keys(run: Results, model: Model) -> dict[str, Any]:
     metric = motion["definition"]["metric"]
     found, total = copies_found(run.scores(f"calibration-{corpus}"), metric, run.thresholds(corpus)[metric])
     sentences = [motion["text"], "The search had no self-test on your data."]
-    if total:
+    only_pairs = has_only_pairs(motion["definition"])
+    if total and only_pairs:
+        sentences[1] = f"In a self-test, {found:,} of {total:,} edited training clips match their own source."
+    elif total:
         sentences[1] = f"In a self-test, the search finds {found:,} of {total:,} edited training clips."
-    if metric == BENCHMARK_METRIC:
+    if metric == BENCHMARK_METRIC and not only_pairs:
         n_videos = counts_of(run, corpus).n_training_videos
         sentences.append(AMONG_MANY if n_videos >= LARGE_CORPUS else AMONG_FEW)
     return {"recall": {"found": found, "n": total}, "text": " ".join(sentences)}

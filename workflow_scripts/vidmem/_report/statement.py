@@ -23,7 +23,7 @@ from .checkpoint_answer import NOT_MEASURED
 from .checkpoints import checkpoints_table
 from .corpus_counts import counts_of
 from .notes import Model
-from .phrases import THREE_WORDS, THREE_WORDS_INTRODUCTION, is_of_images, part_of, part_warning, things
+from .phrases import THREE_WORDS, THREE_WORDS_INTRODUCTION, is_of_images, pairs_warnings, part_of, part_warning, things
 from .rate_tables import shares
 from .summary import SHOWN, answer_text, at_least, common_to, notes_of, pair_sentence, strongest_match, thresholds_in_words
 from .verdict import check_verdict, verdict_of
@@ -202,6 +202,8 @@ def _method(verdict: Mapping[str, Any], copies: Mapping[str, tuple[int, int]]) -
     found = [f"{count} of {total} by {SHOWN[kind]}" for kind, (count, total) in copies.items() if total]
     if found:
         yield f"Recall was measured on edited copies of training items. The same search found {', '.join(found)}."
+    if pairs_warnings(models):
+        yield "By motion, an edited copy was compared only with its own source, and a real item with its best match by content."
     yield out_of_scope(models)
 
 
