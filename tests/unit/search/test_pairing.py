@@ -46,6 +46,12 @@ def test_the_choices_of_a_sample(sample, expected):
     assert own_choices(samples, ClipShards.of(clip_table(rows)), {"sample": "closest"}) == {"sample": expected}
 
 
+def test_content_chooses_where_the_corpus_has_no_captions():
+    corpus = ClipShards.of(clip_table([clip_row({}, clip_id="plain", split="member")]))
+    samples = clip_table([clip_row({}, clip_id="sample", caption="waves")])
+    assert own_choices(samples, corpus, {"sample": "plain"}) == {"sample": PairChoices(("plain",))}
+
+
 @pytest.mark.parametrize("seed", range(5))
 def test_a_mismatched_pair_has_all_videos_of_another_caption_and_no_duplicate(seed):
     own = {

@@ -45,11 +45,14 @@ class PairChoices(NamedTuple):
 def own_choices(samples: pd.DataFrame, corpus: ClipShards, closest: Mapping[str, str]) -> dict[str, PairChoices]:
     """Sample -> the training items of its prompt, or its best match by content if it has no prompt.
 
+    In a corpus without any caption, a prompt names no item, and so counts as none.
+
     Args:
         samples: their clip table.
         closest: sample -> its best match by content in the corpus.
     """
-    prompts = samples["caption"].str.strip()
+    has_captions = any(clips["caption"].str.strip().ne("").any() for clips in corpus.each("caption"))
+    prompts = samples["caption"].str.strip() if has_captions else pd.Series("", samples.index)
 
     def is_asked_for(clips: pd.DataFrame) -> pd.Series:
         is_named = clips["caption"].str.strip().isin(set(prompts) - {""}) | clips["clip_id"].isin(set(samples["target"]))
