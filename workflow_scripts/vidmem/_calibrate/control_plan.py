@@ -84,13 +84,14 @@ def plan_of(clips: pd.DataFrame, controls: Mapping, moving: float, seed: int) ->
     staged = [("camera", move) for move in _in_turn(CAMERA_MOVES, controls["camera"])]
     staged += _walks(controls["scenes"] // 2)
     staged += [("still", kind) for kind in _in_turn(STILLS, controls["scenes"] - controls["scenes"] // 2)]
-    if len(stills) < 2 and controls["camera"] > len(CAMERA_MOVES):
-        # A pair of pans needs two images. Without them, the camera moves over the first frames of videos.
-        stills = textured
-        staged = staged[: controls["camera"]]
+    # A pair of pans needs two images. Without them, the camera moves over the first frames of videos.
+    panned = textured if len(stills) < 2 and controls["camera"] > len(CAMERA_MOVES) else stills
     seen = Counter[tuple[str, str]]()
-    for place, (control, variant) in enumerate(staged if len(stills) else []):
-        still = ids.iloc[stills[seen[control, variant] % len(stills)]]
+    for place, (control, variant) in enumerate(staged):
+        images = panned if control == "camera" else stills
+        if not len(images):
+            continue
+        still = ids.iloc[images[seen[control, variant] % len(images)]]
         seen[control, variant] += 1
         rows.append((f"{variant}-{place:04d}-{still}", control, variant, still, still, 10.0))
     return pd.DataFrame(rows, columns=COLUMNS).drop_duplicates("clip_id")
