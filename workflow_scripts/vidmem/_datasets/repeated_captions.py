@@ -88,7 +88,7 @@ def _most_repeated(hashes: Iterable[int], limit: int) -> dict[int, int]:
 
 
 def _videos_by_caption(items: Iterable[Item], limit: int) -> dict[int, list[Item]]:
-    """At most `limit` different items for each hash of a caption. Those that the list itself calls lost are taken last.
+    """At most `limit` different items for each hash of a caption. An item comes last if the list itself calls it lost.
 
     They are drawn by the hash of their names, so that they are not all neighbours in the list.
     """

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
 from itertools import islice
 from pathlib import Path
 from tempfile import TemporaryFile
@@ -97,7 +98,7 @@ def _items_by_shard(run: Results, corpus: str, scored: set[str]) -> Iterator[pd.
         return
     files = load_shards(run.file(f"data/corpus-{corpus}/shards-motion.json"))
     for clips, array, measures in zip(files["clips"], files["flows"], files["pairs"], strict=True):
-        flows = open_features(clips, array, measures, verify=False)  # most filters read no flow field
+        flows = open_features(clips, array, measures, verify=False)  # no flow field is read
         reasons = without_motion(flows.clips, flows, rule)
         motionless = {name: reason for name, reason in reasons.items() if name not in scored}
         yield _training_items(flows.clips[is_clip(flows.clips)], motionless)
@@ -189,8 +190,9 @@ def without_motion(training: pd.DataFrame, flows: ClipFeatures, rule: MotionRule
     spans = (flows.spans.get(clip_id, (0, 0, 0)) for clip_id in videos)
     counts = np.array([last - first for _, first, last in spans], np.int64)
     owners = np.repeat(np.arange(len(videos)), counts)
-    measures = flows.measures_of(videos, rule.filter.per_frame)
-    moving = np.bincount(owners[why_left_out(counts, measures, rule) == ""], minlength=len(videos))
+    if rule.filter.per_frame:  # its entropy would read all flows of the corpus, only to word a reason
+        rule = replace(rule, filter=replace(rule.filter, entropy=None))
+    moving = np.bincount(owners[why_left_out(counts, flows.measures_of(videos), rule) == ""], minlength=len(videos))
     for clip_id, n_pairs, n_moving in zip(videos, counts.tolist(), moving.tolist()):
         if n_pairs < rule.k:
             reasons[clip_id] = "it is too short for a motion score"

@@ -94,7 +94,7 @@ def as_prompts(clips: pd.DataFrame) -> pd.DataFrame:
 def prompts_of_shards(
     shards: Iterable[pd.DataFrame], splits: Sequence[str], limit: int, ranks: pd.Series | None = None
 ) -> pd.DataFrame:
-    """The result of prompts_of_corpus. Of the training clips, only one shard and the best so far are in memory.
+    """The result of prompts_of_corpus. Only one shard, the held-out clips and the best prompts so far are in memory.
 
     Args:
         shards: clip tables with CLIP_COLUMNS and status.

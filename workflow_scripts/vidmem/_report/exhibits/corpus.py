@@ -45,7 +45,7 @@ def make(run: Run) -> None:
     for files in map(load_shards, run.lists("motion").values()):
         windows = Counter[tuple[str, str, str]]()
         for clips, array, pairs in zip(files["clips"], files["flows"], files["pairs"], strict=True):
-            flows = open_features(clips, array, pairs, verify=False)
+            flows = open_features(clips, array, pairs, verify=rule.per_frame)
             entropy = flows.measures_of(list(flows.spans), rule.per_frame).entropy
             windows += _count_windows(flows.clips, flows.rows.assign(entropy=entropy), k, rule)
         tables.append(_window_shares(windows))

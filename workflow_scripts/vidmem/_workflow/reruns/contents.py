@@ -29,7 +29,10 @@ from .shards import FootageShards
 Notes = dict[str, dict[str, Any]]
 """Path of an input -> `content`, a digest of it, and `since`, the time from which it has had that content."""
 _CAPTIONED = ("list_prompts", "list_negatives", *SAMPLE_READING)
-"""Rules that take of a corpus only what its lists say."""
+"""Rules that take of a corpus only what its lists say.
+
+The order of prompts also depends on which videos can be read. But a better decoder is no reason to generate all samples again.
+"""
 
 
 class Comparison(NamedTuple):

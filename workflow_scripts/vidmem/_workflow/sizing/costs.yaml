@@ -164,7 +164,7 @@ rules:
   scan_motion:
     {wildcard: set, sets: *all, split: slice, when: [large, not only_pairs],
      seconds: {job: 1.0, query_pairs * corpus_pairs * motion_variants * compare_motion: 1,
-               corpus_pairs * share * load_motion: 1},
+               corpus_pairs * share * load_motion: 1, corpus_pairs * share * per_frame: 1.0e-5},
      memory_mb: {job: 1500, shard_pairs: 0.0012, all_query_pairs: 0.006}}
   merge_motion:
     {wildcard: set, sets: *all, when: [large, not only_pairs],
@@ -254,7 +254,8 @@ rules:
   judge_detectors: {min_mb: 3000, seconds: {job: 0.3, samples: 0.01}}
   decide: &scanning {threads: [1, 8], scans: true, min_mb: 3000, seconds: *table_s, memory_mb: *scan_mb}
   show_corpus:
-    {min_mb: 3000, seconds: {<<: *table_s, corpus_pairs: 4.0e-7}, memory_mb: {<<: *table_mb, shard_pairs: 4.0e-4}}
+    {min_mb: 3000, seconds: {<<: *table_s, corpus_pairs: 4.0e-7, corpus_pairs * per_frame: 1.0e-5},
+     memory_mb: {<<: *table_mb, shard_pairs: 4.0e-4}}
   show_prompts: {min_mb: 3000}
   show_labels: &exhibit {min_mb: 3000, seconds: *table_s, memory_mb: *table_mb}
   show_validation: {<<: *exhibit, seconds: {<<: *table_s, job: 1.7}}

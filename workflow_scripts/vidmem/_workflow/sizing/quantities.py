@@ -248,6 +248,7 @@ class Quantities:
             "whole": corpus in audit.whole,
             "large": audit.is_large(corpus),
             "only_pairs": audit.only_pairs,
+            "per_frame": self._config["motion"]["filter"].get("per_frame", False),
             "paired": audit.only_pairs or name.startswith("generated-"),
             "scans_motion": not audit.is_large(corpus) and not audit.only_pairs,
             "blocks": audit.blocks_of(corpus) > 0,
