@@ -93,7 +93,7 @@ rule describe_regions:
 rule compute_flow:
     input:
         frames=frames_of_shard,
-        clips="results/{run}/data/{set}/{shard}.clips.parquet",
+        clips=lambda wildcards: clip_table_of(f"{audit.root}/data/{wildcards.set}/{wildcards.shard}"),
         flow_weights=[weights_of(name) for name in audit.flow_weights],
         after=ancient(content_first) if can_order_jobs(this_run) else content_first,
     output:

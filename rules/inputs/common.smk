@@ -1,7 +1,7 @@
 """The names that the rules of all stages use. docs/reference/workflow.md explains them."""
 
 from vidmem._base.code_digest import PLANNED, digest_files
-from vidmem._config.audit import audited_keys
+from vidmem._config.audit import audited_keys, clip_table_of
 from vidmem._workflow.run.devices import may_get_gpu, search_settings
 from vidmem._workflow.run.job_sizes import JobSizes
 from vidmem._workflow.run.priorities import FOR_CONTENT, FOR_PAGE, FOR_VERDICT, by_set

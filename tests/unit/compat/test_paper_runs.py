@@ -77,7 +77,7 @@ def test_another_stored_audit_takes_the_rank_that_its_user_states():
 
 def test_a_damaged_or_lost_record_does_not_make_a_new_run_a_released_one():
     start("paper-video", "new")
-    save_table("results/new/data/corpus-webvid/paired-0.clips.parquet", pd.DataFrame({"clip_id": ["a"]}))
+    save_table("results/new/data/corpus-webvid/paired-0.videos.parquet", pd.DataFrame({"clip_id": ["a"]}))
     protocol_file("new").write_text("")
     refused(lambda: start("paper-video", "new"), "cannot be read")
     protocol_file("new").unlink()

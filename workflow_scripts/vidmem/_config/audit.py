@@ -98,6 +98,11 @@ def is_small(size: Sequence[int], corpus: Sequence[int]) -> bool:
     return all(2 * side <= other for side, other in zip(size, corpus, strict=True))
 
 
+def clip_table_of(stem: str) -> str:
+    """Path of a shard's clip table. That of paired videos has another ending, so that *.clips.parquet has each clip once."""
+    return f"{stem}.videos.parquet" if stem.rpartition("/")[2].startswith(PAIRED) else f"{stem}.clips.parquet"
+
+
 class Audit:
     """Names and files of a configured audit.
 
@@ -328,7 +333,8 @@ class Audit:
         stems, streamed = self.stems([clips], kind), clips in self.unstored
         if self.whole and kind == "motion":  # these flows are pooled
             ends = LISTED_SHARDS[kind] | {"pooled": "flows.npy"}
-            return {name: [f"{stem}.{end}" for stem in stems] for name, end in ends.items()}
+            files = {name: [f"{stem}.{end}" for stem in stems] for name, end in ends.items()}
+            return files | {"clips": list(map(clip_table_of, stems))}
         return {
             name: []
             if streamed and name == "frames"
@@ -349,7 +355,7 @@ class Audit:
         shards = self.shards_of(clips, kind)[part :: len(self.sample_shards)]
         stems, features = [f"{self.root}/data/{clips}/{shard}" for shard in shards], FEATURES[kind]
         return {
-            "query_clips": [f"{stem}.clips.parquet" for stem in stems],
+            "query_clips": list(map(clip_table_of, stems)),
             "query_arrays": [f"{stem}.{features}.npy" for stem in stems],
             "query_rows": [
                 f"{measured(stem) if kind == 'motion' and not self.whole else stem}.{features}.parquet" for stem in stems
