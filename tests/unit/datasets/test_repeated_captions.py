@@ -6,6 +6,7 @@ from collections import Counter
 import pandas as pd
 import pytest
 
+from footage import write_video
 from vidmem._config.completion import complete_config
 from vidmem._datasets import fraction
 from vidmem._datasets.availability import listed_otherwise
@@ -58,7 +59,9 @@ def test_the_named_files_stay_as_videos_arrive(tmp_path):
     save_part_files(corpora, tmp_path)
     before = pd.read_csv(tmp_path / "part.csv")
     for name in (*before["name"][:2], ROWS[-1][0]):
-        (tmp_path / f"{name}.mp4").write_bytes(b"video")
+        write_video(tmp_path / f"{name}.mp4", frames=2)
+    for name, failed_download in zip(before["name"][-2:], ("", "<html>404</html>")):
+        (tmp_path / f"{name}.mp4").write_text(failed_download)
     save_part_files(corpora, tmp_path)
     assert list(pd.read_csv(tmp_path / "part.csv")["path"]) == list(before["path"])
     assert "9 of 100 items. Here: 2. Missing: 7. Captions with a video here: 1 of the 3" in (tmp_path / "part.txt").read_text()

@@ -13,8 +13,9 @@ from .._base.store import save_text, writing
 from .._datasets.fraction import count_left_out, is_partial
 from .._datasets.hub_datasets import located
 from .._datasets.items.item import Item, file_state, readable
-from .._datasets.layouts import LAYOUTS
+from .._datasets.layouts import LAYOUTS, is_still
 from .._datasets.listing import listed_items
+from .._video.reader import lengths_of
 
 COLUMNS = ("corpus", "source", "split", "name", "path", "url", "present")
 
@@ -37,9 +38,10 @@ def save_part_files(corpora: Mapping[str, dict], folder: Path) -> None:
                 captions = Counter[str]()
                 for item in listed_items(source):
                     is_present = _is_present(item)
-                    present[is_present] += 1
-                    if "repeated_captions" in source:
+                    if "repeated_captions" in source:  # so few files can be opened
+                        is_present = is_present and not _is_failed_download(item)
                         captions[item.caption.strip()] += is_present
+                    present[is_present] += 1
                     texts = (name, item.source, item.split, item.name, readable(item.path), item.url)
                     writer.writerow([*map(guard_text, texts), is_present])
                 lines.append(f"{name}/{source['name']}: {_counts(source, present)}{_caption_counts(captions)}\n")
@@ -48,6 +50,13 @@ def save_part_files(corpora: Mapping[str, dict], folder: Path) -> None:
 
 def _is_present(item: Item) -> bool:
     return LAYOUTS[item.kind].recorded or bool(file_state(item))
+
+
+def _is_failed_download(item: Item) -> bool:
+    """Whether an item's file is no video, such as the error page of a dead link."""
+    if is_still(item) or item.place.part:
+        return False
+    return not any(any(lengths_of(Path(place.file))) for place in item.places)
 
 
 def _caption_counts(videos: Counter[str]) -> str:
