@@ -77,18 +77,17 @@ def parts(folder, pattern):
 
 
 def pairs_by_prompt(folder):
-    prompts = parts(folder, "data/generated-mine/*.clips.parquet")[["clip_id", "caption"]]
-    return pd.read_csv(folder / "results/pairs/paper/pairs.csv").query("pair == 'matched'").merge(prompts).set_index("caption")
+    return pd.read_csv(folder / "results/pairs/paper/pairs.csv").query("pair == 'matched'").set_index("prompt")
 
 
 def test_table_2_counts_the_samples_that_copy_the_video_of_their_prompt(folder):
-    names = pairs_by_prompt(folder)["match"].dropna().str.split("-").str[1]
+    names = pairs_by_prompt(folder)["training_file"].dropna().str.extract(r"(\w+)\.mp4")[0]
     assert names.to_dict() == {"space": "rocket", "cells": "cells", "a cup": "coffee"}
     paired, dead = pd.read_csv(folder / "results/pairs/paper/table2.csv").to_dict("records")
     rates = [paired[f"{name}_percent"] for name in ("content", "motion", "content_searched")]
     assert rates == pytest.approx([200 / 3, 200 / 3, 100], abs=0.01)
     assert paired["content_method"].endswith("all frames")
-    assert (dead["reason"], dead["n_samples"], dead["content_n"]) == ("training item missing", 1, 0)
+    assert (dead["reason"], dead["n_samples"], dead["content_n"]) == ("training item missing or unreadable", 1, 0)
 
 
 def test_the_answer_compares_the_same_pairs_and_says_so(folder):
@@ -102,6 +101,7 @@ def test_the_answer_compares_the_same_pairs_and_says_so(folder):
     assert verdict["training"]["n_compared"] == len(TRAINING)
     assert "n_without_motion" not in verdict["coverage"]["training"]
     assert len(pd.read_csv(folder / "results/pairs/tables/clips.csv")) == len(TRAINING) + 1
+    assert parts(folder, "data/corpus-films/*.clips.parquet")["clip_id"].is_unique
     assert "scan motion:" not in (folder / "results/pairs/logs/jobs.log").read_text()
 
 
@@ -115,7 +115,7 @@ def test_table_1_has_pans_without_any_training_image(folder):
 
 
 def test_labels_give_table_1_and_only_their_new_video_gets_flow(folder, run):
-    present = parts(folder, "data/corpus-films/?.clips.parquet").query("status == 'ok'")
+    present = parts(folder, "data/corpus-films/*.clips.parquet").query("status == 'ok'")
     spare = min(set(present["clip_id"]) - set(parts(folder, "data/corpus-films/*.flows.parquet")["clip_id"]))
     sample, source = pairs_by_prompt(folder).loc["cells", ["clip_id", "match"]]
     (folder / "labels.csv").write_text(f"first,second,label\n{sample},{source},1\n{sample},{spare},0\n")

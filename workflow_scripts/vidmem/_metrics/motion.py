@@ -187,8 +187,10 @@ def ofs_k(
     scores = ofs_windows(first, second, k, cosine)
     if natural is None:
         return best_window(scores, pairing)
-    if (shapes := [np.shape(flags) for flags in natural]) != [(len(first),), (len(second),)]:
-        raise VidmemError(f"a flag for each flow field, [{len(first)}] and [{len(second)}]", shapes, "ofs_k, natural")
+    given = [f"{flags.dtype} {list(flags.shape)}" for flags in map(np.asarray, natural if np.iterable(natural) else [natural])]
+    expected = [f"bool [{len(flows)}]" for flows in (first, second)]
+    if given != expected:
+        raise VidmemError(f"a flag for each flow field: {', '.join(expected)}", ", ".join(given), "ofs_k, natural")
     return best_window(scores, pairing, window_sums(np.logical_or.outer(*natural).astype(int), k) == 0)
 
 

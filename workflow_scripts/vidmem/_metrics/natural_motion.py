@@ -73,12 +73,14 @@ def natural_motion(flows: np.ndarray, min_entropy: float = MIN_ENTROPY, min_magn
         bool [P], true for the fields that the filter drops.
 
     Raises:
-        VidmemError: flows of another shape, or a value that is not finite.
+        VidmemError: flows of another shape, a value that is not finite, or a threshold outside its range.
 
     >>> pan, zoom = np.ones((2, 4, 4)), np.mgrid[-1.5:2, -1.5:2][::-1]
     >>> natural_motion(np.stack([pan, zoom, 1e-4 * zoom])).tolist()
     [True, False, True]
     """
+    if not (0 <= min_entropy <= 3 and 0 <= min_magnitude <= 1):
+        raise VidmemError("min_entropy in 0..3 and min_magnitude in 0..1", (min_entropy, min_magnitude), "natural_motion")
     measures = replace(flow_features(flows), entropy=angle_entropy(flows))
     return natural_windows(measures, 1, replace(PAPER_FILTER, entropy=min_entropy, static_magnitude=min_magnitude)) != ""
 

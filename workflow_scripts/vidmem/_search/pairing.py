@@ -24,7 +24,7 @@ MATCHED = "matched"
 MISMATCHED = "mismatched"
 """The values of the column `pair`: a sample with its own training item, and with that of another sample."""
 FAILED = "no usable sample"
-MISSING = "training item missing"
+MISSING = "training item missing or unreadable"
 UNTRAINED = "not a training caption"
 """Why a sample has no pair."""
 

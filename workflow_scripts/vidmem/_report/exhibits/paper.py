@@ -19,7 +19,7 @@ def make(run: Run) -> None:
     pairs = stacked([scored_pairs(run, model) for model in run.models])
     save_csv(run.made("paper/pairs.csv"), pairs)
     rates = memorization_rows(run, pairs)
-    save_exhibit(run.made("paper/table2.csv"), rates, memorization_exhibit(run, rates, pairs))
+    save_exhibit(run.made("paper/table2.csv"), rates, memorization_exhibit(run, rates))
     detection = detection_rows(run, pairs)
     save_exhibit(run.made("paper/table3.csv"), detection, detection_exhibit(run, detection))
     draw_figures(run, pairs, controls["motion"])

@@ -30,9 +30,10 @@ def draw_figures(run: Run, pairs: pd.DataFrame, controls: KnownPairs) -> None:
     further = [pair for own in prompted[:1] for pair in own if pair not in shown][:CLIPS]
     unprompted = _first_of_each(_best(run, pairs[pairs["dataset"] == ""], "gsscd", CLIPS, still=False), CLIPS, EACH)
     images = _first_of_each(_best(run, pairs, "gsscd", CLIPS, still=True), CLIPS, EACH)
+    moving = pairs[~pairs["is_pan"].astype(bool)]
     draw = partial(run.draw, folder="paper")
     draw("figure1", lambda: _gallery(run, shown, "Samples and the training videos of their prompts"))
-    draw("figure2", lambda: motion_panel(_motion_rows(run, pairs[~pairs["is_pan"].astype(bool)], "ofs", "OFS-3"), RULE.k))
+    draw("figure2", lambda: motion_panel(_motion_rows(run, moving, "ofs", "OFS-3"), RULE.k, "The most similar motion"))
     draw("figure3", lambda: image_panel(_content_rows(run, images)))
     draw("figure4", lambda: _gallery(run, unprompted, "Samples without prompts and their closest training videos"))
     draw("figure5", lambda: _gallery(run, further, "Further samples and the training videos of their prompts"))

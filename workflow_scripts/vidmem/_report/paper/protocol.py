@@ -80,7 +80,7 @@ def flow_method(flows: Iterable[ClipFeatures]) -> str:
 
 def content_method(computed_by: str, frames: str) -> str:
     """The preset of SSCD without the hash of its weights, and the frames that were compared."""
-    return f"{computed_by.rpartition(' ')[0]}, {frames}" if computed_by and frames else ""
+    return ", ".join(filter(None, (computed_by.rpartition(" ")[0], frames)))
 
 
 def methods_note(content: Iterable[str], motion: Iterable[str]) -> str:

@@ -10,6 +10,7 @@ import pandas as pd
 
 from ..._base.seeding import seed_of
 from ..._base.store import stacked
+from ..._base.text import some
 from ..._calibrate.control_plan import expected_answers
 from ..._calibrate.control_sets import ORIGIN
 from ..._calibrate.controls import CAMERA_MOVES
@@ -152,7 +153,7 @@ def validation_exhibit(table: pd.DataFrame) -> Exhibit:
 
 
 def _truth_note(kind: str, row: pd.Series) -> str:
-    counts = f"{row['n_positive']:,} copies and {row['n_negative']:,} others"
+    counts = f"{some(row['n_positive'], 'positive')} and {some(row['n_negative'], 'negative')}"
     if row["truth"] == LABELS:
         return f"{kind}: labelled pairs, {counts}."
-    return f"{kind}: controlled pairs, {counts}, of which {row['n_camera_moves']:,} share only a pan or another camera move."
+    return f"{kind}: controlled pairs, {counts}, including {row['n_camera_moves']:,} with a common pan or another camera move."

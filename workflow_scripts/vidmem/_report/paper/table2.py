@@ -10,12 +10,14 @@ import pandas as pd
 
 from ..._base.text import some
 from ..._calibrate.labels import name_by_set
+from ..._datasets.samples.provenance import file_of
 from ..._decide.evidence import clustered_interval
 from ..._extract.clip_features import check_same_preset
 from ..._search.given_frames import after_inputs, counted_from_start
 from ..._search.pairing import MATCHED
 from ..exhibits.run import Run
 from ..exhibits.table_files import NOTHING, Exhibit
+from ..match_rows import training_file
 from ..searched_part import part_warnings
 from .protocol import FILTER_NOTE, SCORES, THRESHOLDS, PairMotion, content_method, flow_method, methods_note, pair_motion
 from .published import SOURCE, published_rates
@@ -35,7 +37,12 @@ def scored_pairs(run: Run, model: str) -> pd.DataFrame:
     found = pair_motion(zip("sample/" + pairs["clip_id"], "training/" + pairs["match"]), flows)
     scored = pairs.drop(columns=["preset", "frames", "given_flows"]).join(pd.DataFrame(found, columns=PairMotion._fields))
     scored.insert(0, "model", model)
+    about = run.clips(f"generated-{model}").set_index("clip_id").loc[pairs["clip_id"]]
+    files = {name: training_file(text)[0] for name, text in zip(training.clips["clip_id"], training.clips["provenance"])}
     return scored.assign(
+        prompt=about["caption"].to_numpy(),
+        generated_file=list(map(file_of, about["provenance"])),
+        training_file=[files.get(name, "") for name in pairs["match"]],
         query_flow=counted_from_start(scored["query_flow"], scored["clip_id"], given),
         content_method=list(map(content_method, pairs["preset"], pairs["frames"])),
         motion_method=np.where(scored["ofs"].notna(), flow_method(flows), ""),
@@ -51,6 +58,7 @@ def memorization_rows(run: Run, pairs: pd.DataFrame) -> pd.DataFrame:
             published = {} if reason else published_rates(run.settings["models"][model], corpus, dataset)
             matched = own[own["pair"] == MATCHED]
             row = {"model": model, "label": run.label_of(model), "dataset": dataset or about["corpus"], "reason": reason}
+            row["paired_by"] = "" if reason else "prompt" if dataset else "content"
             row |= {"n_prompts": matched["prompt_id"].nunique(), "n_samples": len(matched)}
             for kind, column in SCORES.items():
                 row |= _rate(run, kind, matched, column, THRESHOLDS[kind])
@@ -69,14 +77,15 @@ def _rate(run: Run, name: str, pairs: pd.DataFrame, column: str, threshold: floa
     return {f"{name}_n": len(pairs), **percents, f"{name}_mean": pairs[column].mean()}
 
 
-def memorization_exhibit(run: Run, table: pd.DataFrame, pairs: pd.DataFrame) -> Exhibit:
+def memorization_exhibit(run: Run, table: pd.DataFrame) -> Exhibit:
     """Table 2 as the paper prints it, with our baselines to its right."""
     caption = "Percent of memorized samples (%Mem) and mean similarity, by content (GSSCD) and by motion (OFS-3)."
     if table.empty:
         return Exhibit(caption, "There are no samples.", pd.DataFrame())
     records = table.to_dict("records")
     paired = {row["model"] for row in records if not row["reason"]}
-    rows = [cells for row in records if not row["reason"] or row["model"] not in paired for cells in _printed_rows(row)]
+    shown = [row for row in records if not row["reason"] or (row["model"] not in paired and row["content_searched_n"])]
+    rows = [cells for row in shown for cells in _printed_rows(row)]
     notes = [
         *part_warnings(run),
         f"Memorized means above {THRESHOLDS['content']} for content and {THRESHOLDS['motion']} for motion, as in the paper.",
@@ -85,7 +94,7 @@ def memorization_exhibit(run: Run, table: pd.DataFrame, pairs: pd.DataFrame) -> 
         "Mismatched: with the item of another sample, as a baseline. Searched: with the best item of the corpus.",
         *filter(None, map(_left_out, records)),
         FILTER_NOTE,
-        methods_note(pairs["content_method"], pairs["motion_method"]),
+        methods_note(*([row[f"{kind}_method"] for row in shown] for kind in SCORES)),
         SOURCE if table["content_published_percent"].notna().any() else "",
         "The CSV has counts and intervals.",
     ]
@@ -103,7 +112,7 @@ def _printed_rows(row: Mapping[str, Any]) -> Iterator[dict[str, str]]:
         return {f"{kind.capitalize()} {headings[part]}": cell(f"{kind}_{infix}{part}") for kind in SCORES for part in headings}
 
     yield {
-        "Model (dataset)": _name(row),
+        "Model (dataset)": _name(row) + {"prompt": "", "content": ", best match", "": f", {row['reason']}"}[row["paired_by"]],
         **main_cells(""),
         "Samples": f"{row['n_samples']:,}",
         "Content %Mem, mismatched": cell("content_mismatched_percent"),

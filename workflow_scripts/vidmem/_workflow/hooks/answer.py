@@ -100,6 +100,10 @@ def _exhibit_folders(run: Run) -> list[str]:
 def _exhibits_message(run: Run) -> str:
     """What to say after some tables or figures. A verdict that was not looked at may be out of date."""
     lines = _exhibit_folders(run)
+    if "paper" in run.invocation.targets:  # no verdict tells of these files
+        from ..._report.clip_counts import unread_so_far
+
+        lines = [*unread_so_far(Path(run.audit.root)), *lines]
     older = existing([f"{run.audit.root}/verdict.json", f"{run.audit.root}/report.html"])
     if older and any(job.rule_name.startswith("show_") and job.rule_name != "show_paper" for job in run.plan.jobs()):
         lines.append(f"{' and '.join(older)} may be older: {run.command('all')} makes the whole audit.")
