@@ -66,7 +66,8 @@ def test_tables_and_figures_are_all_that_the_whole_audit_has(project, run):
     jobs = dict(planned_jobs(run(project(), *DRY, "--", "all", "tables", "figures").text))
     for target in ("tables", "figures"):
         asked = set(jobs[target]["input"].split(", "))
-        assert asked == {path for path in jobs["all"]["input"].split(", ") if f"/{target}/" in path}
+        assert asked == {path for path in jobs["all"]["input"].split(", ") if f"/{target}/" in path or "/paper/" in path}
+        assert "results/default/paper/table2.csv" in asked
         assert any("invmm" in path for path in asked)
 
 

@@ -39,6 +39,7 @@ def test_a_preset_measures_as_the_audit_of_its_paper(root, schema, name):
     """That file states the keys itself, so that they replace those of a file before it on the command line."""
     paper = complete_config(config_in(root, f"configs/{name}.yaml"), schema)
     named = complete_config(PLAIN | {"preset": name, "descriptors": {"batch": paper["descriptors"]["batch"]}}, schema)
+    paper["motion"].pop("search", None)  # no part of the preset, so that other audits keep their search
     for section in ("descriptors", "flow", "content", "motion", "interval"):
         assert named[section] == paper[section]
 
@@ -70,7 +71,9 @@ def test_every_constant_is_a_key(schema):
 
 def test_a_stated_key_of_the_filter_leaves_the_others_of_the_preset(schema):
     config = complete_config(PLAIN | {"preset": "paper-video", "motion": {"filter": {"entropy": 0.5}}}, schema)
-    assert config["motion"]["filter"] == dict(static=None, static_magnitude=0.0005, affine=None, entropy=0.5, sides="either")
+    assert config["motion"]["filter"] == dict(
+        static=None, static_magnitude=0.0005, affine=None, entropy=0.5, sides="either", per_frame=True
+    )
 
 
 def test_the_keys_of_the_upgrade_page_give_the_former_numbers_of_the_video_paper(root, schema):

@@ -11,7 +11,7 @@ from vidmem import metrics
 from vidmem._extract.clip_features import ClipFeatures
 from vidmem._metrics.flow_measures import flow_features
 from vidmem._metrics.natural_motion import PAPER_FILTER, NaturalMotionFilter
-from vidmem._report.paper.protocol import RULE, THRESHOLDS, pair_motion
+from vidmem._report.exhibits.paper_protocol import RULE, THRESHOLDS, pair_motion
 from vidmem._search.scores import window_reasons
 from vidmem.errors import VidmemError
 

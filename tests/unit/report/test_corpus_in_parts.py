@@ -95,7 +95,9 @@ def test_a_cause_is_counted_across_shards(paths):
 def test_a_file_counts_once_although_its_starts_lie_in_several_shards(paths):
     videos = CoveredVideos()
     for clips in ClipShards(paths).each():
-        videos.add(clips, is_usable(clips) & (clips["split"] == "member"), {"c0": 8, "c1": 7})
+        videos.add(
+            clips, is_usable(clips) & (clips["split"] == "member"), dict.fromkeys(clips["clip_id"], 0) | {"c0": 8, "c1": 7}
+        )
     found = videos.coverage()
     assert [found[key] for key in ("compared_s", "present_s", "n_partial", "n_without_motion")] == [15, 30, 15, 29]
     assert videos.sha256() == hash_text(*sorted(f"f{number}" for number in range(40)))

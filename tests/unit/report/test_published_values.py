@@ -2,7 +2,7 @@
 
 import yaml
 
-from vidmem._report.paper.published import published_rates
+from vidmem._report.exhibits.paper_published import published_rates
 
 
 def test_each_model_of_the_papers_configuration_gets_its_own_row(root):

@@ -97,7 +97,8 @@ def sinfo(tmp_path, monkeypatch):
     ],
 )
 def test_the_preflight_names_a_rule_that_will_not_fit_a_cluster(sinfo, site, rule, found):
-    (need,) = (need for need in job_needs(paper_audit().config, site) if rule in need.name.split(", "))
+    scanning = paper_audit(motion={"search": "corpus"})
+    (need,) = (need for need in job_needs(scanning.config, site) if rule in need.name.split(", "))
     assert found in need.found
     assert need.state == ("here" if rule == "all rules" else "missing")
 

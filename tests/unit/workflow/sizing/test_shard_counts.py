@@ -42,7 +42,7 @@ def begun(audit):
 
 
 def test_each_corpus_of_the_paper_has_its_own_shards():
-    audit = paper_audit()
+    audit = paper_audit(motion={"search": "corpus"})
     assert numbers(audit, "ucf101") == (2, 16, 1, 0)
     assert 900 < audit.shard_count("webvid-laion") < 1200
     assert 1800 < CostModel(audit).job("scan_motion", {"set": "corpus-webvid-laion"}).cpu_s < 2 * 3600

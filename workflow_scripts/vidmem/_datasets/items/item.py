@@ -119,7 +119,7 @@ class Item:
         others: further places where the file may lie. The first file that matches the list counts.
         url: address in the list; hostile text, never opened.
         expect: what the list says of the file: (sha256 or md5, hexadecimal digits), (bytes, size), (seconds, duration). A hash
-            of the download that the file was made from has DOWNLOADED before its name. repeated_captions.py adds two counts.
+            of the download that the file was made from has DOWNLOADED before its name. `repeated_captions` adds two counts.
         recover: folder in which to look for a file with the listed hash; '' for none.
         scene: name of the scene, equal for all its clips; '' if it is not known.
         status: status of an item with a problem.

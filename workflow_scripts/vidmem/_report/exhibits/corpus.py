@@ -17,7 +17,7 @@ import pandas as pd
 from ..._base.packed import PackedSort
 from ..._base.shards import load_shards
 from ..._base.statistics import IntervalRule
-from ..._base.store import stacked
+from ..._base.store import load_table, stacked
 from ..._config.coverage import has_only_pairs
 from ..._extract.clip_features import motion_features, open_features
 from ..._metrics.motion_comparison import verdict_filter
@@ -45,9 +45,11 @@ def make(run: Run) -> None:
     for files in map(load_shards, run.lists("motion").values()):
         windows = Counter[tuple[str, str, str]]()
         for clips, array, pairs in zip(files["clips"], files["flows"], files["pairs"], strict=True):
-            flows = open_features(clips, array, pairs, verify=rule.per_frame)
-            entropy = flows.measures_of(list(flows.spans), rule.per_frame).entropy
-            windows += _count_windows(flows.clips, flows.rows.assign(entropy=entropy), k, rule)
+            rows = load_table(pairs)
+            if rule.per_frame:
+                flows = open_features(clips, array, pairs)
+                rows = rows.assign(entropy=flows.measures_of(list(flows.spans), per_frame=True).entropy)
+            windows += _count_windows(load_table(clips, ["clip_id", "set", "split"]), rows, k, rule)
         tables.append(_window_shares(windows))
     motion = pd.concat(tables, ignore_index=True)
     exhibit = printed("corpus_motion", motion, IntervalRule().level)

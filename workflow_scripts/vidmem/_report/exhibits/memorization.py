@@ -136,7 +136,7 @@ def memorization_exhibit(
     if any(row["Memorized samples"] for row in rows):
         notes += ["Memorized samples are verified copies, or are much closer to one training source than to the others."]
     notes += [f"Parentheses: {level_words(level)}."]
-    caption = "Memorization across models, by the search and thresholds of this audit."
+    caption = "Memorization across models."
     why = "nothing has that score; a motion score needs moving videos on both sides"
     cells = pd.DataFrame(rows).replace({NOTHING: None}).dropna(axis="columns", how="all")
     return cut_exhibit(without_gaps(Exhibit(caption, " ".join(notes), cells), why, ["Corpus"]), "rows")

@@ -1,12 +1,12 @@
-"""The folder `paper`: the video paper's three tables and its figures. The package _report/paper computes them."""
+"""The folder `paper`: the video paper's three tables and its figures. Start with paper_protocol.py."""
 
 from __future__ import annotations
 
 from ..._base.store import save_csv, stacked
-from ..paper.figures import draw_figures
-from ..paper.table1 import controlled_pairs, validation_exhibit, validation_rows
-from ..paper.table2 import memorization_exhibit, memorization_rows, scored_pairs
-from ..paper.table3 import detection_exhibit, detection_rows
+from .paper_figures import draw_figures
+from .paper_table1 import controlled_pairs, validation_exhibit, validation_rows
+from .paper_table2 import memorization_exhibit, memorization_rows, scored_pairs
+from .paper_table3 import detection_exhibit, detection_rows
 from .run import Run
 from .table_files import save_exhibit
 

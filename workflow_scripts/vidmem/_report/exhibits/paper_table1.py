@@ -20,12 +20,12 @@ from ..._extract.clip_features import ClipFeatures
 from ..._metrics.registry import GSSCD, KINDS, OFS, SCENES, metric_of
 from ..._pipeline.pairs import ALL_FRAMES
 from ..._pipeline.validation import controlled_features
-from ..exhibits.labels import labelled_pairs
-from ..exhibits.run import Run
-from ..exhibits.table_files import Exhibit, number
-from ..exhibits.validation import compare
-from .protocol import FILTER_NOTE, THRESHOLDS, PairMotion, content_method, flow_method, methods_note, pair_motion
-from .published import SOURCE, TABLE_1, paper_model
+from .labels import labelled_pairs
+from .paper_protocol import FILTER_NOTE, THRESHOLDS, PairMotion, content_method, flow_method, methods_note, pair_motion
+from .paper_published import SOURCE, TABLE_1, paper_model
+from .run import Run
+from .table_files import Exhibit, number
+from .validation import compare
 
 WINDOW_LENGTHS = (1, 2, 3, 4)
 LABELS = "labels"

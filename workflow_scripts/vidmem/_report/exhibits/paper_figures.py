@@ -10,12 +10,12 @@ import numpy as np
 import pandas as pd
 
 from ..._search.pairing import MATCHED
-from ..exhibits.best_matches import Pair, best_pairs, match_row
-from ..exhibits.figures import empty_figure
-from ..exhibits.matches import CLIPS, EACH, gallery, image_panel, motion_panel, motion_row
-from ..exhibits.run import Run
-from .protocol import RULE, THRESHOLDS, pair_motion
-from .table1 import KnownPairs
+from .best_matches import Pair, best_pairs, match_row
+from .figures import empty_figure
+from .matches import CLIPS, EACH, gallery, image_panel, motion_panel, motion_row
+from .paper_protocol import RULE, THRESHOLDS, pair_motion
+from .paper_table1 import KnownPairs
+from .run import Run
 
 MOTION_ROWS = 4
 PANS = "Pans that the filter rejects"

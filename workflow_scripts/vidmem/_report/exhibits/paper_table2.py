@@ -15,12 +15,12 @@ from ..._decide.evidence import clustered_interval
 from ..._extract.clip_features import check_same_preset
 from ..._search.given_frames import after_inputs, counted_from_start
 from ..._search.pairing import MATCHED
-from ..exhibits.run import Run
-from ..exhibits.table_files import NOTHING, Exhibit
 from ..match_rows import training_file
 from ..searched_part import part_warnings
-from .protocol import FILTER_NOTE, SCORES, THRESHOLDS, PairMotion, content_method, flow_method, methods_note, pair_motion
-from .published import SOURCE, published_rates
+from .paper_protocol import FILTER_NOTE, SCORES, THRESHOLDS, PairMotion, content_method, flow_method, methods_note, pair_motion
+from .paper_published import SOURCE, published_rates
+from .run import Run
+from .table_files import NOTHING, Exhibit
 
 DATASETS = {"webvid": "WebVid-10M", "laion": "LAION", "ucf101": "UCF-101"}
 """Name of a source in the papers' configurations -> how it is printed."""

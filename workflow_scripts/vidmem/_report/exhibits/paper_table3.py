@@ -8,10 +8,10 @@ import pandas as pd
 from ..._base.store import stacked
 from ..._detection.by_steps import detection_by_steps
 from ..._search.pairing import MATCHED
-from ..exhibits.run import Run
-from ..exhibits.table_files import Exhibit, number
-from .protocol import SCORES, THRESHOLDS, methods_note
-from .published import ALL_STEPS, SOURCE, TABLE_3, paper_model
+from .paper_protocol import SCORES, THRESHOLDS, methods_note
+from .paper_published import ALL_STEPS, SOURCE, TABLE_3, paper_model
+from .run import Run
+from .table_files import Exhibit, number
 
 MEASURES = {"auc": "AUC", "f1": "F1", "seconds": "time (s)"}
 PUBLISHED = [f"published_{name}" for name in MEASURES]
