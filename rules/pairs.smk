@@ -45,7 +45,7 @@ rule list_paired_videos:
         listed=ancient(user_inputs(audit.label_files)),
     output:
         pairs="results/{run}/pairs/corpus-{corpus}.parquet",
-        clips=[clip_table_of("results/{run}/data/corpus-{corpus}/" + shard) for shard in audit.paired_shards],
+        clips=[clip_table_of(f"results/{{run}}/data/corpus-{{corpus}}/{name}") for name in audit.paired_shards],
     log:
         "results/{run}/logs/list_paired_videos/{corpus}.log",
     priority: FOR_VERDICT

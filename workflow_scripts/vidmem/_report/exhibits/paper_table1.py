@@ -153,7 +153,7 @@ def validation_exhibit(table: pd.DataFrame) -> Exhibit:
 
 
 def _truth_note(kind: str, row: pd.Series) -> str:
-    counts = f"{some(row['n_positive'], 'positive')} and {some(row['n_negative'], 'negative')}"
+    counts = f"{some(int(row['n_positive']), 'positive')} and {some(int(row['n_negative']), 'negative')}"
     if row["truth"] == LABELS:
         return f"{kind}: labelled pairs, {counts}."
     return f"{kind}: controlled pairs, {counts}, including {row['n_camera_moves']:,} with a common pan or another camera move."

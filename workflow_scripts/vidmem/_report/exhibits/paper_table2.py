@@ -17,13 +17,24 @@ from ..._search.given_frames import after_inputs, counted_from_start
 from ..._search.pairing import MATCHED
 from ..match_rows import training_file
 from ..searched_part import part_warnings
-from .paper_protocol import FILTER_NOTE, SCORES, THRESHOLDS, PairMotion, content_method, flow_method, methods_note, pair_motion
+from .paper_protocol import (
+    FILTER_NOTE,
+    FILTERED_SCORE,
+    SCORES,
+    THRESHOLDS,
+    PairMotion,
+    content_method,
+    flow_method,
+    methods_note,
+    pair_motion,
+)
 from .paper_published import SOURCE, published_rates
 from .run import Run
 from .table_files import NOTHING, Exhibit
 
 DATASETS = {"webvid": "WebVid-10M", "laion": "LAION", "ucf101": "UCF-101"}
 """Name of a source in the papers' configurations -> how it is printed."""
+ALL_FILTERED = "the filter left no window of any pair, as happens when videos are read above their frame rate."
 
 
 def scored_pairs(run: Run, model: str) -> pd.DataFrame:
@@ -93,6 +104,7 @@ def memorization_exhibit(run: Run, table: pd.DataFrame) -> Exhibit:
         "That the paper compares pairs is our inference.",
         "Mismatched: with the item of another sample, as a baseline. Searched: with the best item of the corpus.",
         *filter(None, map(_left_out, records)),
+        *(f"{_name(row)}: {ALL_FILTERED}" for row in records if row["motion_mean"] == FILTERED_SCORE),
         FILTER_NOTE,
         methods_note(*([row[f"{kind}_method"] for row in shown] for kind in SCORES)),
         SOURCE if table["content_published_percent"].notna().any() else "",
