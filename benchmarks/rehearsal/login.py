@@ -79,4 +79,6 @@ def _copy_of_paper(folder: Path) -> Path:
     """Empty a folder, and copy the configuration there. Its relative paths then lead to no real data."""
     shutil.rmtree(folder, ignore_errors=True)
     (folder / "configs").mkdir(parents=True)
-    return Path(shutil.copy(PAPER, folder / "configs"))
+    copy = folder / "configs" / PAPER.name
+    copy.write_text(PAPER.read_text().replace("search: pairs", "search: corpus"))  # as the rehearsal measures it
+    return copy

@@ -89,7 +89,7 @@ def test_a_tiny_rehearsal_runs_every_rule_of_the_paper_and_finds_what_was_plante
     assert {"scan_motion", "search_videos", "search_negatives"} <= set(measured.loc[measured["scan_s"] > 0, "rule"])
     assert all(check.value > 0 for check in report.check_projection(table))
     estimated = report.compare_predictions(measured, models, run, estimate(run, tmp_path)).set_index("rule")["estimated_s"]
-    assert 0 < estimated["make_controls"] < estimated["write_report"]  # without images, its 500 camera moves are not made
+    assert 0 < estimated["make_controls"] < estimated["write_report"]  # it makes no camera moves
 
     del models["link_clips", ""]
     with pytest.raises(ValueError, match="link_clips"):
