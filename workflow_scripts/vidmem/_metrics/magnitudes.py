@@ -13,7 +13,7 @@ from ..errors import VidmemError
 def content_magnitude(conditional: np.ndarray, unconditional: np.ndarray, *, frame_axis: int = 0) -> float:
     """The largest norm of the guidance of any frame. It tends to be large if the model copies a frame.
 
-    It is the maximum over frames i of |g_i|, where g = conditional - unconditional (Chen et al. 2410.21669, Equation 7).
+    It is the maximum over frames i of norm(g_i), where g = conditional - unconditional (Chen et al. 2410.21669, Equation 7).
     For an image, given as one frame, it is the magnitude of Wen et al. (2407.21720). For several steps, average the results.
 
     Args:
@@ -37,7 +37,7 @@ def content_magnitude(conditional: np.ndarray, unconditional: np.ndarray, *, fra
 def motion_magnitude(conditional: np.ndarray, unconditional: np.ndarray, *, frame_axis: int = 0) -> float:
     """The largest change of the guidance from one frame to the next. It tends to be large if the model copies a motion.
 
-    It is the maximum over i of |g_(i+1) - g_i|, where g = conditional - unconditional (Chen et al. 2410.21669, Equation 8).
+    It is the maximum over i of norm(g_(i+1) - g_i), where g = conditional - unconditional (Chen et al. 2410.21669, Equation 8).
 
     Args:
         conditional, unconditional, frame_axis: as for content_magnitude.
