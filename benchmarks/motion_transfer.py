@@ -28,7 +28,7 @@ from vidmem._metrics.cofs import THRESHOLD, evidence_of
 from vidmem._metrics.flow_measures import FlowFeatures
 from vidmem._metrics.motion_comparison import MotionComparison
 from vidmem._metrics.motion_rule import MotionRule
-from vidmem._metrics.natural_motion import NaturalMotionFilter
+from vidmem._metrics.natural_motion import PAPER_FILTER, NaturalMotionFilter
 from vidmem._metrics.registry import searched_metrics
 from vidmem._pipeline.extract import extract
 from vidmem._pipeline.records import Settings, Video
@@ -37,7 +37,7 @@ from vidmem._search.references import OpenReferences
 
 CORPUS = {"frames": 16, "size": [256, 256], "min_information": 0, "max_damaged": 1}
 RULE = MotionRule(filter=NaturalMotionFilter(0.005, 0.65, 0.1), views=("mirrored", "cropped"))
-PAPER = MotionRule(cosine="all_pixels", filter=NaturalMotionFilter(entropy=1.0, static_magnitude=0.0005))
+PAPER = MotionRule(cosine="all_pixels", filter=PAPER_FILTER)
 VIDEOS, RATE = 20, 0.01
 
 

@@ -12,6 +12,8 @@ from vidmem._extract.clip_features import ClipFeatures
 from vidmem._metrics.flow_measures import flow_features
 from vidmem._metrics.natural_motion import PAPER_FILTER, NaturalMotionFilter
 from vidmem._report.exhibits.paper_protocol import RULE, THRESHOLDS, pair_motion
+from vidmem._search.exact_motion import clip_scores
+from vidmem._search.motion_matches import block_of
 from vidmem._search.scores import window_reasons
 from vidmem.errors import VidmemError
 
@@ -81,6 +83,39 @@ def test_filtered_scores_are_those_of_the_text(seed):
     assert metrics.ofs_k(sample, video, k, "all_pixels", natural=natural).score == pytest.approx(expected, abs=1e-6)
     (found,) = pair_motion([("sample", "video")], [stored(sample=sample, video=video)], k)
     assert found[:2] == pytest.approx((expected or 0, paper.ofs(sample, video, k)), abs=1e-6)
+
+
+def repeating(fields, times):
+    """The flows of a video whose frames are each read so many times."""
+    read = np.zeros((len(fields) * times, *fields.shape[1:]))
+    read[times - 1 :: times] = fields
+    return read
+
+
+@pytest.mark.parametrize("times", [(2, 1), (1, 3), (2, 2), (4, 3)])
+@pytest.mark.parametrize("k", [2, 3, 4])
+def test_a_video_that_is_read_above_its_frame_rate_keeps_its_score(stream, times, k):
+    video = flows(stream, "mpmmmmmsm")
+    sample = np.concatenate([flows(stream, "m"), video[3:7] + 0.3 * flows(stream, "mmmm")])
+    (native,) = pair_motion([("sample", "video")], [stored(sample=sample, video=video)], k)
+    features = stored(sample=repeating(sample, times[0]), video=repeating(video, times[1]))
+    (found,) = pair_motion([("sample", "video")], [features], k)
+    assert found.ofs == pytest.approx(paper.ofs(sample, video, k, paper.dropped(sample), paper.dropped(video)), abs=1e-6)
+    assert np.array_equal(features.of("sample")[found.query_flow], sample[native.query_flow])
+    assert np.array_equal(features.of("video")[found.reference_flow], video[native.reference_flow])
+
+    rule = replace(RULE, k=k)
+    queries, both = block_of(features, ["sample"], rule, query=True), block_of(features, ["video", "sample"], rule)
+    assert clip_scores(queries, both, rule, ["either"])[0][0] == pytest.approx([found.ofs, 1], abs=1e-6)
+
+
+def test_a_pause_still_ends_a_window_and_a_pan_with_repeats_is_a_pan(stream):
+    video = flows(stream, "mmm")
+    paused = np.concatenate([np.insert(video, 1, 0, axis=0), flows(stream, "m")])
+    features = stored(video=video, paused=paused, pan=repeating(flows(stream, "ppp"), 2), frozen=0 * video)
+    found, pan, frozen = pair_motion([("paused", "video"), ("pan", "pan"), ("frozen", "video")], [features])
+    assert found.ofs == pytest.approx(paper.ofs(paused, video, 3, paper.dropped(paused)), abs=1e-6)
+    assert (pan.ofs, pan.is_pan, frozen.ofs) == (0, True, 0)
 
 
 def test_only_the_papers_filter_drops_a_window_for_one_field(stream):

@@ -275,8 +275,12 @@ def _segment_values(pairs: pd.DataFrame, owner: dict[str, ClipFeatures], rule: M
 
 def _block(names: list[str], owner: dict[str, ClipFeatures], rule: MotionRule, query: bool) -> tuple[MotionBlock, FlowFeatures]:
     """Flows of some clips, prepared for the search, and their measures; `owner` gives the features that hold each clip."""
-    fields = [owner[name].of(name) for name in names]
-    measures = [vars(owner[name].measures_of([name], rule.filter.per_frame)).values() for name in names]
+    fields, measures = [], []
+    for name in names:
+        stored = owner[name].measures_of([name], rule.filter.per_frame)
+        compared = rule.compared_pairs(stored.magnitude)
+        fields.append(owner[name].of(name)[compared])
+        measures.append(vars(stored.at(compared)).values())
     measured = FlowFeatures(*map(np.concatenate, zip(*measures)))
     counts = np.array([len(field) for field in fields])
     return motion_block(names, counts, np.concatenate(fields), measured, rule, query), measured

@@ -86,6 +86,8 @@ def _load_raft(name: str, weights: Path, device: str) -> Estimator:
     network = network.to(device).eval()
 
     def estimate(first: np.ndarray, second: np.ndarray) -> np.ndarray:
+        if np.array_equal(first, second):  # RAFT would give noise, which hides that the frame is repeated
+            return np.zeros((2, *first.shape[:2]), np.float32)
         pair = [torch.from_numpy(np.array(frame)).permute(2, 0, 1)[None].float() for frame in (first, second)]
         with torch.inference_mode():
             flows = network(*[(image / 127.5 - 1).to(device) for image in pair])

@@ -41,6 +41,10 @@ class FlowFeatures:
     residual: np.ndarray
     entropy: np.ndarray
 
+    def at(self, places: np.ndarray) -> FlowFeatures:
+        """The measures of some of the frame pairs, int [n]."""
+        return FlowFeatures(*(values[places] for values in vars(self).values()))
+
 
 def flow_features(
     flows: np.ndarray, epsilon: float = EPSILON, size: tuple[int, int] | None = None, picture: Box = FRAME

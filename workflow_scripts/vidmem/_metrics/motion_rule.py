@@ -91,6 +91,18 @@ class MotionRule:
         """Whether `fields` brings flows to GRID x GRID cells itself."""
         return self.encoder is not None or self.weights is not None
 
+    def compared_pairs(self, magnitudes: np.ndarray) -> np.ndarray:
+        """The numbers of the frame pairs that make the windows of one clip, int [n], from FlowFeatures.magnitude [P].
+
+        A video that is read above its frame rate repeats frames, whose flow is zero. If every window has such a pair, a
+        filter of single frames would leave nothing, however much the video moves. Its windows then skip the repeats.
+        """
+        if self.filter.per_frame and not self.aligns_segments:
+            changing = np.flatnonzero(magnitudes)
+            if len(changing) >= self.k and np.convolve(magnitudes != 0, np.ones(self.k), "valid").max() < self.k:
+                return changing
+        return np.arange(len(magnitudes))
+
     def seen(self, flows: np.ndarray) -> dict[str, np.ndarray]:
         """The flows of a query clip as they are looked up, by view: as they are (''), and in the views of the rule."""
         return {"": flows} | {view: VIEWS[view](flows) for view in self.views}

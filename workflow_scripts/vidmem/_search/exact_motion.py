@@ -38,6 +38,7 @@ class MotionBlock:
         views: how each clip is seen, '' for as it is; see MotionRule.seen.
         flows: view -> the flows behind its fields; only of query clips whose segments are aligned.
         hashes: those of the stored flows of each clip; only of query clips.
+        numbers: clip id -> the frame pairs that it has here; only of clips that skip some, see MotionRule.compared_pairs.
     """
 
     clip_ids: list[str]
@@ -47,11 +48,16 @@ class MotionBlock:
     views: list[str]
     flows: dict[str, np.ndarray] = field(default_factory=dict, repr=False)
     hashes: list[str] = field(default_factory=list, repr=False)
+    numbers: dict[str, np.ndarray] = field(default_factory=dict, repr=False)
 
     @property
     def starts(self) -> np.ndarray:
         """First row of each clip in `fields`."""
         return np.concatenate([[0], np.cumsum(self.counts)[:-1]]).astype(np.int64) if len(self.counts) else self.counts
+
+    def number_of(self, clip_id: str, place: int) -> int:
+        """The number in its clip of the frame pair at a place among the clip's fields; -1 stays."""
+        return int(self.numbers[clip_id][place]) if place >= 0 and clip_id in self.numbers else place
 
 
 def motion_block(
@@ -68,12 +74,20 @@ def motion_block(
         rule: says what is compared, and which windows are natural.
         query: whether these are query clips. A query clip stands once for each of its views, see MotionRule.seen.
     """
-    own, reasons = np.asarray(counts, np.int64), why_left_out(counts, features, rule)
+    own, numbers = np.asarray(counts, np.int64), {}
+    if rule.filter.per_frame:
+        starts = np.cumsum(own) - own
+        kept = [rule.compared_pairs(features.magnitude[start : start + count]) for start, count in zip(starts, own)]
+        if numbers := {name: pairs for name, pairs, count in zip(clip_ids, kept, own) if len(pairs) < count}:
+            rows = np.concatenate([start + pairs for start, pairs in zip(starts, kept)])
+            own, flows, features = np.array([*map(len, kept)], np.int64), flows[rows], features.at(rows)
+    reasons = why_left_out(own, features, rule)
     seen = rule.seen(flows) if query else {"": flows}
     fields = [rule.fields(view) for view in seen.values()] if query else _stored_fields(flows, own, rule)
     times = len(seen)
     views = [view for view in seen for _ in own]
     block = MotionBlock(list(clip_ids) * times, np.tile(own, times), np.concatenate(fields), np.tile(reasons, times), views)
+    block.numbers = numbers
     if query:
         block.hashes = [array_hash(flows[end - count : end]) for end, count in zip(np.cumsum(own), own)] * times
     if query and rule.aligns_segments:
@@ -275,8 +289,9 @@ def pair_match(queries: MotionBlock, index: int, reference: MotionBlock, rule: M
     right = reference.natural[: scores.shape[1]] != ""
     allowed = None if sides is None else allowed_pairs(left, right, sides)
     best = best_window(scores, rule.pairing, allowed)
-    view = queries.views[index]
-    return MotionMatch(queries.clip_ids[index], reference.clip_ids[0], best.score, best.first, best.second, view)
+    query, other = queries.clip_ids[index], reference.clip_ids[0]
+    numbers = queries.number_of(query, best.first), reference.number_of(other, best.second)
+    return MotionMatch(query, other, best.score, *numbers, queries.views[index])
 
 
 def why_natural(queries: MotionBlock, index: int) -> str:

@@ -156,18 +156,26 @@ def _motion_scores(
             filtered, plain = (_best_segment(*blocks, rule, side) for side in (rule.filter.sides, None))
         else:
             allowed = allowed_pairs(natural[0] != "", natural[1] != "", rule.filter.sides)
-            views = {view: metric.pair(flows, second, rule) for view, flows in rule.seen(first).items()}
-            filtered, plain = (_best_view(views, rule, chosen) for chosen in (allowed, None))
+            pairs = [rule.compared_pairs(features.measures_of([name]).magnitude) for features, name in sides]
+            views = {view: metric.pair(flows, second[pairs[1]], rule) for view, flows in rule.seen(first[pairs[0]]).items()}
+            filtered, plain = (_best_view(views, rule, chosen, pairs) for chosen in (allowed, None))
         reason = "" if filtered[0].score is not None else next((r for side in natural for r in side if r), "")
         yield PairScore(metric.name, *filtered[0], reason, filtered[1])
         yield PairScore(metric.name + UNFILTERED, *plain[0], "", plain[1])
 
 
-def _best_view(views: dict[str, np.ndarray], rule: MotionRule, allowed: np.ndarray | None) -> tuple[WindowMatch, str]:
-    """The best pair of windows of all views of a clip, and the view. If scores are equal, the first view wins."""
+def _best_view(
+    views: dict[str, np.ndarray], rule: MotionRule, allowed: np.ndarray | None, pairs: list[np.ndarray]
+) -> tuple[WindowMatch, str]:
+    """The best pair of windows of all views of a clip, and the view. If scores are equal, the first view wins.
+
+    Args:
+        pairs: MotionRule.compared_pairs of both clips.
+    """
     matches = {view: best_window(scores, rule.pairing, allowed) for view, scores in views.items()}
     view = max(matches, key=lambda view: (matches[view].score is not None, matches[view].score or 0))
-    return matches[view], view
+    best = matches[view]
+    return best if best.score is None else WindowMatch(best.score, int(pairs[0][best.first]), int(pairs[1][best.second])), view
 
 
 def _best_segment(query: MotionBlock, reference: MotionBlock, rule: MotionRule, sides: str | None) -> tuple[WindowMatch, str]:
@@ -179,7 +187,8 @@ def _best_segment(query: MotionBlock, reference: MotionBlock, rule: MotionRule, 
 
 def window_reasons(features: ClipFeatures, clip_id: str, rule: MotionRule) -> np.ndarray:
     """The reason why each k-window of one clip is natural; see natural_windows."""
-    return natural_windows(features.measures_of([clip_id], rule.filter.per_frame), rule.k, rule.filter)
+    measures = features.measures_of([clip_id], rule.filter.per_frame)
+    return natural_windows(measures.at(rule.compared_pairs(measures.magnitude)), rule.k, rule.filter)
 
 
 UNDEFINED = ("short", "no reference window")  # one of the clips has no window: there is no score, and no share to count it in

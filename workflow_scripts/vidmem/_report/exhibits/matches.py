@@ -170,7 +170,10 @@ def motion_row(
     training = about.get("set", f"corpus-{about['corpus']}")
     generated = about.get("set", f"generated-{pair.model}")
     sides = (generated, pair.generated, pair.generated_frame), (training, pair.training, pair.training_frame)
-    (clip, first), (real, other) = (frames_around(frames, *side, length=2 * rule.k + 2, fitted=True) for side in sides)
+    steps = [_window_steps(flows[name], clip_id, start, rule) for name, clip_id, start in sides]
+    (clip, first), (real, other) = (
+        frames_around(frames, *side, length=2 * max([rule.k - 1, *own]) + 4, fitted=True) for side, own in zip(sides, steps)
+    )
     moving = flows[generated].of(pair.generated)[pair.generated_frame - first :][: len(clip)]
     if pair.view:
         moving = VIEWS[pair.view](moving)
@@ -178,28 +181,38 @@ def motion_row(
     own = real, flows[training].of(pair.training)[pair.training_frame - other :]
     return {
         "metric": metric, "view": pair.view, "removed": rule.encoder and rule.encoder.removed,
-        "training": motion_window(*own, other, rule),
-        "generated": motion_window(clip, moving, first, rule),
+        "training": motion_window(*own, other, rule, steps[1]),
+        "generated": motion_window(clip, moving, first, rule, steps[0]),
         **words_of(pair, about["label"]),
     }  # fmt: skip
 
 
-def motion_window(frames: np.ndarray, flows: np.ndarray, first: int, rule: MotionRule) -> list[Tiles]:
+def _window_steps(flows: ClipFeatures, clip_id: str, start: int, rule: MotionRule) -> list[int]:
+    """The frame pairs of the window at `start`, counted from there."""
+    compared = rule.compared_pairs(flows.measures_of([clip_id]).magnitude)
+    return (compared[compared >= start][: rule.k] - start).tolist()
+
+
+def motion_window(
+    frames: np.ndarray, flows: np.ndarray, first: int, rule: MotionRule, steps: Sequence[int] = ()
+) -> list[Tiles]:
     """Tiles of every frame pair of a window.
 
     Args:
         frames: uint8 [T, H, W, 3]; flows: float [T - 1, 2, h, w].
         first: index of the first frame pair of the window.
         rule: says how many frame pairs a window has, and how they are compared.
+        steps: its frame pairs, counted from the first; consecutive ones by default.
     """
+    places = [first + step for step in steps or range(rule.k) if first + step < len(flows)]
     pictures = fit_frames(frames, (SIDE, SIDE), "stretch")
-    fields = [np.asarray(flows[first : first + rule.k], np.float32)]
+    fields = [np.asarray(flows[places], np.float32)]
     if rule.weights is not None:
         fields.append(without_background(fields[0], rule.weights))
     elif rule.encoder and rule.encoder.shown:
         fields.append(rule.encoder.shown(fields[0]))
     colours = zip(*([fit_frames(colour_flow(one)[None], (SIDE, SIDE), "stretch")[0] for one in kind] for kind in fields))
-    return [(pictures[first + place], pictures[first + place + 1], *tiles) for place, tiles in enumerate(colours)]
+    return [(pictures[place], pictures[place + 1], *tiles) for place, tiles in zip(places, colours)]
 
 
 def motion_panel(rows: Sequence[dict], k: int, subject: str = "Motion matches") -> plt.Figure:

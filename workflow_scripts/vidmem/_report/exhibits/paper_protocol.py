@@ -63,10 +63,16 @@ def _scored(first: MotionBlock, second: MotionBlock, rule: MotionRule) -> PairMo
         return PairMotion()
     kept = pair_match(first, 0, second, rule, rule.filter.sides)
     score = FILTERED_SCORE if kept.score is None else kept.score
-    reasons = {first.natural[plain.query_pair], second.natural[plain.reference_pair]} - {""}
+    reasons = {_why_natural(first, plain.query_pair), _why_natural(second, plain.reference_pair)} - {""}
     is_pan = reasons == {"entropy"} and plain.score > THRESHOLDS["motion"] >= score
     shown = plain if is_pan else kept
     return PairMotion(score, plain.score, shown.query_pair, shown.reference_pair, is_pan)
+
+
+def _why_natural(clip: MotionBlock, number: int) -> str:
+    """Why the filter drops the window that starts at a frame pair of a block's only clip; '' if it does not."""
+    numbers = clip.numbers.get(clip.clip_ids[0])
+    return str(clip.natural[number if numbers is None else np.searchsorted(numbers, number)])
 
 
 def flow_method(flows: Iterable[ClipFeatures]) -> str:
