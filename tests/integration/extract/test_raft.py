@@ -19,6 +19,8 @@ torch.save(raft_network("raft_small").state_dict(), weights)
 flows = clip_flows(np.random.default_rng(0).integers(0, 255, (3, 64, 64, 3), dtype=np.uint8),
                    load_estimator("raft-small", weights), 128, 64)
 assert flows.shape == (2, 2, 64, 64) and np.isfinite(flows.astype(float)).all(), flows.shape
+repeated = np.random.default_rng(0).integers(0, 255, (1, 64, 64, 3), dtype=np.uint8).repeat(2, axis=0)
+assert not clip_flows(repeated, load_estimator("raft-small", weights), 128, 64).any()
 import torchvision
 assert torchvision.extension._has_ops() == bool(torch.version.cuda)
 print("RAFT ran")

@@ -8,13 +8,16 @@ import pytest
 
 import paper_equations as paper
 from vidmem import metrics
+from vidmem._calibrate import validation
 from vidmem._extract.clip_features import ClipFeatures
 from vidmem._metrics.flow_measures import flow_features
+from vidmem._metrics.motion_comparison import MotionComparison
 from vidmem._metrics.natural_motion import PAPER_FILTER, NaturalMotionFilter
+from vidmem._metrics.registry import metric_of
 from vidmem._report.exhibits.paper_protocol import RULE, THRESHOLDS, pair_motion
 from vidmem._search.exact_motion import clip_scores
 from vidmem._search.motion_matches import block_of
-from vidmem._search.scores import window_reasons
+from vidmem._search.scores import own_scores, window_reasons
 from vidmem.errors import VidmemError
 
 
@@ -107,6 +110,20 @@ def test_a_video_that_is_read_above_its_frame_rate_keeps_its_score(stream, times
     rule = replace(RULE, k=k)
     queries, both = block_of(features, ["sample"], rule, query=True), block_of(features, ["video", "sample"], rule)
     assert clip_scores(queries, both, rule, ["either"])[0][0] == pytest.approx([found.ofs, 1], abs=1e-6)
+
+
+def test_own_scores_and_controlled_pairs_skip_repeats_too(stream):
+    video = flows(stream, "pmmm")
+    features = stored(sample=repeating(video[1:], 2), video=video)
+    features.clips = pd.DataFrame({"clip_id": ["sample", "video"], "target": ["video", ""]})
+    features.clips = features.clips.assign(set="corpus-a", split="member", status="ok", prompt_id="a")
+    content = replace(features, arrays=[descriptors(stream, 6)] * 2)
+    comparison = MotionComparison(RULE, (metric_of("ofs_k"),), None)
+    own = own_scores(features.clips, (content, features), (content, features), comparison, {}).set_index("metric")
+    assert own.loc["ofs_k_own", ["value", "query_frame", "reference_frame"]].tolist() == pytest.approx([1, 1, 1], abs=1e-5)
+    pairs = pd.DataFrame([dict.fromkeys(validation.COLUMNS, "") | {"first": "sample", "second": "video"}])
+    values = validation.motion_values(pairs, [features], comparison).query("variant == 'all_pixels max'")
+    assert values["value"].tolist() == pytest.approx([1] * len(validation.FILTERS), abs=1e-5)
 
 
 def test_a_pause_still_ends_a_window_and_a_pan_with_repeats_is_a_pan(stream):
