@@ -97,6 +97,7 @@ def test_the_answer_compares_the_same_pairs_and_says_so(folder):
     assert matches["score"].tolist() == pytest.approx(pairs.loc[matches["query"], "ofs_unfiltered"].tolist(), abs=1e-4)
     for name in ("printed.txt", "results/pairs/statement.md", "results/pairs/report.html"):
         assert "Nothing else was searched by motion" in " ".join((folder / name).read_text().split()), name
+    assert "only with its best match by content" in (folder / "results/pairs/tables/calibration.md").read_text()
     verdict = json.loads((folder / "results/pairs/verdict.json").read_text())["models"]["mine"]
     assert verdict["training"]["n_compared"] == len(TRAINING)
     assert "n_without_motion" not in verdict["coverage"]["training"]

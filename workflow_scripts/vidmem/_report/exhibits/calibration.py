@@ -18,6 +18,7 @@ from ..._calibrate.calibration import FLOOR, NEGATIVES, NORMALISATIONS
 from ..._calibrate.control_plan import expected_answers
 from ..._calibrate.threshold_choice import negatives_of
 from ..._calibrate.validation import FILTERS, unrelated_control
+from ..._config.coverage import has_only_pairs
 from ..._metrics.motion_comparison import variants_of
 from ..._metrics.registry import KINDS, metric_labels, metric_names, metric_of
 from .figures import HELDOUT, MEMBER, STYLE, empty_figure, legend_above, plain_text, say_nothing, with_scores
@@ -80,7 +81,8 @@ def make(run: Run) -> None:
         made = scores, pairs, corpus, thresholds, rate, variants
         tables.append(calibration_table(*made, run.interval, settings["seed"]))
     table = pd.concat(tables, ignore_index=True)
-    run.save_table("calibration", table, _printed_rows(table, rate))
+    of_pairs = "By motion, a real item is compared only with its best match by content."
+    run.save_table("calibration", table, _printed_rows(table, rate), of_pairs if has_only_pairs(settings["motion"]) else "")
     names = metric_labels([settings[kind]["metric"] for kind in KINDS], settings["motion"]["k"])
     scores = pd.concat([run.scores(f"calibration-{corpus}").assign(corpus=corpus) for corpus in run.corpora], ignore_index=True)
     names = with_scores(names, scores)

@@ -5,7 +5,6 @@ from __future__ import annotations
 from bisect import insort
 from collections import Counter
 from collections.abc import Iterable
-from dataclasses import replace
 from functools import reduce
 from itertools import groupby
 from operator import itemgetter
@@ -16,7 +15,6 @@ import pandas as pd
 
 from ..._base.packed import PackedSort
 from ..._base.shards import load_shards
-from ..._base.statistics import IntervalRule
 from ..._base.store import load_table, stacked
 from ..._config.coverage import has_only_pairs
 from ..._extract.clip_features import motion_features, open_features
@@ -24,7 +22,6 @@ from ..._metrics.motion_comparison import verdict_filter
 from ..._metrics.natural_motion import NaturalMotionFilter, natural_windows
 from ..corpus_counts import MAX_LISTED_ITEMS
 from .run import Run
-from .table_layouts import printed
 
 STATUS_KEYS = ["set", "source", "split", "status", "reason"]
 STATUS_COLUMNS = [*STATUS_KEYS, "clips", "frames", "copies", "mean_information"]
@@ -52,10 +49,8 @@ def make(run: Run) -> None:
             windows += _count_windows(load_table(clips, ["clip_id", "set", "split"]), rows, k, rule)
         tables.append(_window_shares(windows))
     motion = pd.concat(tables, ignore_index=True)
-    exhibit = printed("corpus_motion", motion, IntervalRule().level)
-    if has_only_pairs(run.settings["motion"]):
-        exhibit = replace(exhibit, note=f"{exhibit.note} Only the videos of the pairs, baseline and controls are counted.")
-    run.save_table("corpus_motion", motion, exhibit)
+    of_pairs = "Only the videos of the pairs, baseline and controls are counted."
+    run.save_table("corpus_motion", motion, note=of_pairs if has_only_pairs(run.settings["motion"]) else "")
 
 
 def statuses_of(parts: Iterable[pd.DataFrame]) -> pd.DataFrame:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -61,11 +62,12 @@ class Run(Results):
         in_force = thresholds_of(self.file("thresholds.json"), corpus, shown - uncalibrated)
         return in_force | dict.fromkeys(uncalibrated, PAPER_THRESHOLD)
 
-    def save_table(self, name: str, table: pd.DataFrame, exhibit: Exhibit | pd.DataFrame | None = None) -> None:
+    def save_table(self, name: str, table: pd.DataFrame, exhibit: Exhibit | pd.DataFrame | None = None, note: str = "") -> None:
         """Save a table of the folder tables; see save_exhibit.
 
         Args:
             exhibit: what readers see, or the rows that the table's layout prints; None for its own rows.
+            note: what follows the note of the layout.
         """
         if name in LAYOUTS and not isinstance(exhibit, Exhibit):
             rows = table if exhibit is None else exhibit
@@ -74,6 +76,7 @@ class Run(Results):
             if "model" in rows:
                 rows = rows.assign(model=rows["model"].map(self.label_of))
             exhibit = printed(name, rows, IntervalRule(**self.settings.get("interval", {})).level)
+            exhibit = replace(exhibit, note=f"{exhibit.note} {note}".strip())
         save_exhibit(self.made(f"tables/{name}.csv"), table, exhibit)
 
     def draw(self, name: str, figure: Callable[[], plt.Figure], folder: str = "figures") -> None:
