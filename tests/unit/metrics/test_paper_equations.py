@@ -14,7 +14,9 @@ from vidmem._metrics.flow_measures import flow_features
 from vidmem._metrics.motion_comparison import MotionComparison
 from vidmem._metrics.natural_motion import PAPER_FILTER, NaturalMotionFilter
 from vidmem._metrics.registry import metric_of
+from vidmem._report.clip_rows import without_motion
 from vidmem._report.exhibits.paper_protocol import RULE, THRESHOLDS, pair_motion
+from vidmem._search import motion_matches
 from vidmem._search.exact_motion import clip_scores
 from vidmem._search.motion_matches import block_of
 from vidmem._search.scores import own_scores, window_reasons
@@ -124,6 +126,21 @@ def test_own_scores_and_controlled_pairs_skip_repeats_too(stream):
     pairs = pd.DataFrame([dict.fromkeys(validation.COLUMNS, "") | {"first": "sample", "second": "video"}])
     values = validation.motion_values(pairs, [features], comparison).query("variant == 'all_pixels max'")
     assert values["value"].tolist() == pytest.approx([1] * len(validation.FILTERS), abs=1e-5)
+
+
+def test_a_window_with_repeats_is_found_across_the_pieces_of_a_long_video(stream, monkeypatch):
+    monkeypatch.setattr(motion_matches, "_PIECE", 16)
+    video = flows(stream, "m" * 12)
+    features = stored(sample=video[3:6], video=repeating(video, 4))
+    queries = block_of(features, ["sample"], RULE, query=True)
+    (found,) = motion_matches.scan_shard(queries, features, ["video"], RULE, ["either"], 1)
+    assert found.scores[0, 0] == pytest.approx(1, abs=1e-5)
+
+
+def test_the_report_calls_a_slow_video_moving_and_a_slideshow_static(stream):
+    features = stored(slow=repeating(flows(stream, "mmmm"), 8), slides=repeating(flows(stream, "mmmm"), 9))
+    clips = pd.DataFrame({"clip_id": ["slow", "slides"], "count": [33, 37]})
+    assert list(without_motion(clips, features, RULE)) == ["slides"]
 
 
 def test_a_pause_still_ends_a_window_and_a_pan_with_repeats_is_a_pan(stream):

@@ -13,6 +13,9 @@ from .flow_encoder import FlowEncoder, SegmentAligner
 from .motion import ALL_PIXELS, COSINES, PAIRINGS, VIEWS, normalise_flows, window_scores
 from .natural_motion import NaturalMotionFilter
 
+MAX_REPEATS = 7
+"""Repeats of each frame when 1 fps is read at the default of 8. A frame that stays longer is a pause."""
+
 
 @dataclass(frozen=True)
 class MotionRule:
@@ -91,17 +94,34 @@ class MotionRule:
         """Whether `fields` brings flows to GRID x GRID cells itself."""
         return self.encoder is not None or self.weights is not None
 
+    @property
+    def skips_repeats(self) -> bool:
+        """Whether `compared_pairs` can leave any out."""
+        return self.filter.per_frame and not self.aligns_segments
+
+    @property
+    def reach(self) -> int:
+        """The most frame pairs that a window or an aligned segment needs after its first."""
+        return self.aligner.max_fields if self.aligner else (self.k - 1) * (MAX_REPEATS + 1 if self.skips_repeats else 1)
+
     def compared_pairs(self, magnitudes: np.ndarray) -> np.ndarray:
         """The numbers of the frame pairs that make the windows of one clip, int [n], from FlowFeatures.magnitude [P].
 
         A video that is read above its frame rate repeats frames, whose flow is zero. If every window has such a pair, a
         filter of single frames would leave nothing, however much the video moves. Its windows then skip the repeats.
         """
-        if self.filter.per_frame and not self.aligns_segments:
-            changing = np.flatnonzero(magnitudes)
-            if len(changing) >= self.k and np.convolve(magnitudes != 0, np.ones(self.k), "valid").max() < self.k:
-                return changing
-        return np.arange(len(magnitudes))
+        changes = magnitudes != 0
+        if not self.skips_repeats or changes.sum() < self.k or np.convolve(changes, np.ones(self.k), "valid").max() == self.k:
+            return np.arange(len(magnitudes))
+        shown = np.cumsum(changes)
+        repeats = np.bincount(shown, weights=~changes)[shown]
+        return np.flatnonzero(changes | (repeats > MAX_REPEATS))
+
+    def compared_rows(self, counts: np.ndarray, magnitudes: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
+        """`compared_pairs` of clips that lie one after another: how many each clip has, and their places among all."""
+        starts = np.cumsum(counts) - counts
+        kept = [start + self.compared_pairs(magnitudes[start : start + count]) for start, count in zip(starts, counts)]
+        return np.array([*map(len, kept)], np.int64), np.concatenate([np.zeros(0, np.int64), *kept])
 
     def seen(self, flows: np.ndarray) -> dict[str, np.ndarray]:
         """The flows of a query clip as they are looked up, by view: as they are (''), and in the views of the rule."""

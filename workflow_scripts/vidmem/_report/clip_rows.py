@@ -189,10 +189,14 @@ def without_motion(training: pd.DataFrame, flows: ClipFeatures, rule: MotionRule
     videos = training.loc[~still, "clip_id"].tolist()
     spans = (flows.spans.get(clip_id, (0, 0, 0)) for clip_id in videos)
     counts = np.array([last - first for _, first, last in spans], np.int64)
+    measures = flows.measures_of(videos)
+    if rule.skips_repeats:
+        counts, rows = rule.compared_rows(counts, measures.magnitude)
+        measures = measures.at(rows)
     owners = np.repeat(np.arange(len(videos)), counts)
     if rule.filter.per_frame:  # its entropy would read all flows of the corpus, only to word a reason
         rule = replace(rule, filter=replace(rule.filter, entropy=None))
-    moving = np.bincount(owners[why_left_out(counts, flows.measures_of(videos), rule) == ""], minlength=len(videos))
+    moving = np.bincount(owners[why_left_out(counts, measures, rule) == ""], minlength=len(videos))
     for clip_id, n_pairs, n_moving in zip(videos, counts.tolist(), moving.tolist()):
         if n_pairs < rule.k:
             reasons[clip_id] = "it is too short for a motion score"

@@ -37,8 +37,8 @@ class MotionBlock:
             natural, and 'short' if the clip ends before the window does.
         views: how each clip is seen, '' for as it is; see MotionRule.seen.
         flows: view -> the flows behind its fields; only of query clips whose segments are aligned.
-        hashes: those of the stored flows of each clip; only of query clips.
-        numbers: clip id -> the frame pairs that it has here; only of clips that skip some, see MotionRule.compared_pairs.
+        hashes: those of the compared flows of each clip; only of query clips.
+        numbers: clip id -> the frame pairs that it has here; empty unless a clip skips some, see MotionRule.compared_pairs.
     """
 
     clip_ids: list[str]
@@ -75,12 +75,12 @@ def motion_block(
         query: whether these are query clips. A query clip stands once for each of its views, see MotionRule.seen.
     """
     own, numbers = np.asarray(counts, np.int64), {}
-    if rule.filter.per_frame:
-        starts = np.cumsum(own) - own
-        kept = [rule.compared_pairs(features.magnitude[start : start + count]) for start, count in zip(starts, own)]
-        if numbers := {name: pairs for name, pairs, count in zip(clip_ids, kept, own) if len(pairs) < count}:
-            rows = np.concatenate([start + pairs for start, pairs in zip(starts, kept)])
-            own, flows, features = np.array([*map(len, kept)], np.int64), flows[rows], features.at(rows)
+    if rule.skips_repeats:
+        compared, rows = rule.compared_rows(own, features.magnitude)
+        if len(rows) < len(flows):
+            in_clips = rows - np.repeat(np.cumsum(own) - own, compared)
+            numbers = dict(zip(clip_ids, np.split(in_clips, np.cumsum(compared)[:-1])))
+            own, flows, features = compared, flows[rows], features.at(rows)
     reasons = why_left_out(own, features, rule)
     seen = rule.seen(flows) if query else {"": flows}
     fields = [rule.fields(view) for view in seen.values()] if query else _stored_fields(flows, own, rule)
@@ -314,7 +314,7 @@ class Windows(NamedTuple):
         vectors: float32 [n, k * 2 h w], k normalised fields divided by the square root of k. The inner product of two windows
             is their OFS-k.
         owners: place in the block of the clip of each window, int64 [n].
-        places: first frame pair of each window in its clip, int64 [n].
+        places: place of each window among its clip's fields, int64 [n].
     """
 
     vectors: np.ndarray

@@ -85,7 +85,7 @@ def indexed_kind(rule: MotionRule | None) -> str:
 def motion_vectors(
     features: ClipFeatures, clip_ids: Sequence[str], number: int, rule: MotionRule, grid: int
 ) -> Iterator[tuple[np.ndarray, np.ndarray]]:
-    """Flow windows of some clips of one shard, and their identities, which state the shard and the row of the first frame pair.
+    """Flow windows of some clips of one shard, and their identities, which state the shard and a row of their clip.
 
     Args:
         features: features of the shard.

@@ -61,10 +61,7 @@ def _pieces(features: ClipFeatures, clip_id: str, rule: MotionRule) -> Iterator[
         yield 0, features
         return
     for first in range(0, end - begin - rule.k + 1, _PIECE):
-        yield (
-            first,
-            features.cut([(clip_id, first, first + _PIECE + (rule.aligner.max_fields if rule.aligner else rule.k - 1))]),
-        )
+        yield first, features.cut([(clip_id, first, first + _PIECE + rule.reach)])
 
 
 def scan_shard(

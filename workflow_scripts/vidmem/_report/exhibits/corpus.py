@@ -19,6 +19,7 @@ from ..._base.store import load_table, stacked
 from ..._config.coverage import has_only_pairs
 from ..._extract.clip_features import motion_features, open_features
 from ..._metrics.motion_comparison import verdict_filter
+from ..._metrics.motion_rule import MotionRule
 from ..._metrics.natural_motion import NaturalMotionFilter, natural_windows
 from ..corpus_counts import MAX_LISTED_ITEMS
 from .run import Run
@@ -111,6 +112,9 @@ def _count_windows(
     clips: pd.DataFrame, pairs: pd.DataFrame, k: int, rule: NaturalMotionFilter
 ) -> Counter[tuple[str, str, str]]:
     """Set, split and class -> its windows. The rows of a clip lie together, so all are classified at once."""
+    if rule.per_frame:
+        lengths = pairs.groupby("clip_id", sort=False).size().to_numpy()
+        pairs = pairs.iloc[MotionRule(k, filter=rule).compared_rows(lengths, pairs["magnitude"].to_numpy())[1]]
     reasons = natural_windows(motion_features(pairs), k, rule)
     numbers, ids = pairs["clip_id"].factorize()
     owners = numbers[: len(reasons)]

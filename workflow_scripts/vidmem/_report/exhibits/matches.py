@@ -189,6 +189,8 @@ def motion_row(
 
 def _window_steps(flows: ClipFeatures, clip_id: str, start: int, rule: MotionRule) -> list[int]:
     """The frame pairs of the window at `start`, counted from there."""
+    if not rule.skips_repeats:
+        return list(range(rule.k))
     compared = rule.compared_pairs(flows.measures_of([clip_id]).magnitude)
     return (compared[compared >= start][: rule.k] - start).tolist()
 
