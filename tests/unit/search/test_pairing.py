@@ -1,5 +1,6 @@
 """Which training item a sample is paired with, and which mismatched one."""
 
+import pandas as pd
 import pytest
 
 import paper_equations as paper
@@ -7,7 +8,16 @@ from search_corpus import descriptors, save_corpus
 from vidmem._base.clip_shards import ClipShards
 from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._extract.clip_features import load_features
-from vidmem._search.pairing import FAILED, MISSING, UNTRAINED, PairChoices, closest_choices, mismatched_choices, own_choices
+from vidmem._search.pairing import (
+    FAILED,
+    MISSING,
+    UNTRAINED,
+    PairChoices,
+    closest_choices,
+    datasets_of,
+    mismatched_choices,
+    own_choices,
+)
 from vidmem._search.references import ReferenceShards
 
 DEAD = {"status": "gone", "reason": "dead link"}
@@ -20,6 +30,8 @@ CORPUS = {
     "city": {"caption": "city", "split": "heldout"},
     "photo": {"caption": "a cat", "split": "image", "source": "images"},
     "plain": {},
+    "dog-image": {"caption": "a dog", "split": "image", "source": "images"},
+    "dog-video": {"caption": "a dog"},
 }
 WAVES = PairChoices(("wave-1", "wave-2"), "videos")
 
@@ -33,6 +45,9 @@ WAVES = PairChoices(("wave-1", "wave-2"), "videos")
         ({"caption": "the sea", "target": "wave-2"}, PairChoices(("wave-2",), "videos")),
         ({"caption": "waves", "target": "wave-2", "provenance": {"first_frame": "a"}}, PairChoices(("wave-2",), "videos")),
         ({"caption": "a cat"}, PairChoices(("photo",), "images")),
+        ({"caption": "a dog", "target": "dog-video"}, PairChoices(("dog-video",), "videos")),
+        ({"caption": "a dog", "target": "dog-image"}, PairChoices(("dog-image",), "images")),
+        ({"caption": "a dog"}, PairChoices(("dog-image", "dog-video"), "images")),
         ({"caption": "snow", "target": "snow"}, PairChoices(reason=MISSING)),
         ({"caption": "city", "target": "city"}, PairChoices(reason=UNTRAINED)),
         ({"caption": "something new"}, PairChoices(reason=UNTRAINED)),
@@ -44,6 +59,14 @@ def test_the_choices_of_a_sample(sample, expected):
     rows = [clip_row({}, clip_id=name, **{"source": "videos", "split": "member"} | keys) for name, keys in CORPUS.items()]
     samples = clip_table([clip_row(**{"provenance": {}, "clip_id": "sample"} | sample)])
     assert own_choices(samples, ClipShards.of(clip_table(rows)), {"sample": "closest"}) == {"sample": expected}
+
+
+def test_a_sample_counts_for_the_dataset_of_the_item_that_content_chose():
+    corpus = ClipShards.of(clip_table([clip_row({}, clip_id=name, source=f"{name}s") for name in ("image", "video")]))
+    rows = [("a", "matched", "video", "images"), ("a", "mismatched", "image", "images"), ("unprompted", "matched", "video", "")]
+    pairs = pd.DataFrame(rows, columns=["clip_id", "pair", "match", "dataset"])
+    assert datasets_of(pairs, corpus).tolist() == ["videos", "videos", ""]
+    assert datasets_of(pairs[2:], corpus).tolist() == [""]
 
 
 def test_content_chooses_where_the_corpus_has_no_captions():

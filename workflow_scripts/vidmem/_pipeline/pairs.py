@@ -14,7 +14,7 @@ from .._extract.indexing import Features, index_video
 from .._metrics.content import gsscd
 from .._metrics.registry import CONTINUATION, GSSCD, OWN
 from .._search.given_frames import given_pairs
-from .._search.pairing import MATCHED, MISMATCHED, closest_choices, mismatched_choices, own_choices
+from .._search.pairing import MATCHED, MISMATCHED, closest_choices, datasets_of, mismatched_choices, own_choices
 from .._search.places import Seed
 from ..errors import ClipError
 from .records import Corpus, Queries, Settings
@@ -47,6 +47,7 @@ def choose_pairs(queries: Queries, matches: pd.DataFrame, corpus: Corpus, settin
         },
         dtype="str",
     )
+    pairs["dataset"] = datasets_of(pairs, corpus.clip_shards)
     scored = [_with_scores(pairs[pairs["pair"] == pair], queries, matches, corpus, settings) for pair in (MATCHED, MISMATCHED)]
     pairs = _beyond_given_frames(stacked(scored), matches, best["score"])
     return pairs.assign(

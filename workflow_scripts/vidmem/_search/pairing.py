@@ -33,7 +33,7 @@ class PairChoices(NamedTuple):
     """The training items among which content chooses the pair of a sample.
 
     Attributes:
-        dataset: the name of their source in the configuration; '' if the whole corpus was searched.
+        dataset: the name of the first one's source in the configuration; '' if the whole corpus was searched.
         reason: why there are none.
     """
 
@@ -59,9 +59,12 @@ def own_choices(samples: pd.DataFrame, corpus: ClipShards, closest: Mapping[str,
         return is_named & clips["split"].isin(REFERENCE_SPLITS)
 
     items = corpus.where(is_asked_for, "clip_id", "caption", "source", "split", "status").sort_values("clip_id")
-    by_caption = {caption: _choices(rows) for caption, rows in items.groupby(items["caption"].str.strip()) if caption}
+    items = items.assign(caption=items["caption"].str.strip())
+    by_caption = {caption: _choices(rows) for caption, rows in items.groupby("caption")}
+    in_dataset = {key: _choices(rows) for key, rows in items.groupby(["caption", "source"])}
+    datasets = dict(zip(items["clip_id"], items["source"]))
     by_target = {name: _choices(rows) for name, rows in items[items["clip_id"].isin(samples["target"])].groupby("clip_id")}
-    captions = dict(zip(items["clip_id"], items["caption"].str.strip()))
+    captions = dict(zip(items["clip_id"], items["caption"]))
     found = {}
     for sample, prompt, is_readable in zip(samples.itertuples(), prompts, is_usable(samples)):
         # A list may name a target for a reworded prompt, and a given frame is that of one video.
@@ -70,6 +73,8 @@ def own_choices(samples: pd.DataFrame, corpus: ClipShards, closest: Mapping[str,
             choices = PairChoices(reason=FAILED)
         elif sample.target and has_only_target:
             choices = by_target.get(sample.target, PairChoices(reason=UNTRAINED))
+        elif sample.target in datasets:  # an image of LAION may have the caption of a video of WebVid
+            choices = in_dataset[prompt, datasets[sample.target]]
         elif prompt:
             choices = by_caption.get(prompt, PairChoices(reason=UNTRAINED))
         else:
@@ -120,6 +125,14 @@ def closest_choices(asked: Sequence[tuple[str, PairChoices]], samples: ClipFeatu
             score = float((frames_of(asked[place][0]) @ frames.T).max(initial=-1))
             best[place] = min(best[place], (-score, clip_id))
     return [clip_id for _, clip_id in best]
+
+
+def datasets_of(pairs: pd.DataFrame, corpus: ClipShards) -> pd.Series:
+    """The column `dataset` of a table of pairs, by the item that content chose. Both pairs of a sample count in one row."""
+    partners = partners_of(pairs[pairs["dataset"] != ""])
+    items = corpus.rows(set(partners.values()))
+    sources = dict(zip(items["clip_id"], items["source"]))
+    return pd.Series([sources[partners[name]] if name in partners else "" for name in pairs["clip_id"]], pairs.index, "str")
 
 
 def partners_of(pairs: pd.DataFrame) -> dict[str, str]:
