@@ -136,6 +136,7 @@ def test_a_dry_run_plans_everything_without_the_data(bare, run, name):
     exhibits += [f"{root}/tables/invmm_scores.csv", f"{root}/figures/fig_invmm_distribution.png"] if inversions else []
     for exhibit in exhibits:
         assert exhibit in text, exhibit
+    assert ("show_paper" in jobs) == ("fig2_motion_panel" in figures)
     rule = text.split("rule show_corpus:")[1].split("output:")[0]
     if name in ("paper-video", "paper-image", "video-dit"):
         section = (ROOT / "docs/how-to/papers.md").read_text().split(f"`configs/{name}.yaml`")[1]

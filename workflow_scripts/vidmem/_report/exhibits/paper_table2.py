@@ -34,9 +34,7 @@ from .table_files import NOTHING, Exhibit
 
 DATASETS = {"webvid": "WebVid-10M", "laion": "LAION", "ucf101": "UCF-101"}
 """Name of a source in the papers' configurations -> how it is printed."""
-ALL_FILTERED = (
-    "the filter left no window of any pair, as with still scenes, pans, or lossy repeats of frames."
-)
+ALL_FILTERED = "the filter left no window of any pair, as with still scenes, pans, or lossy repeats of frames."
 
 
 def scored_pairs(run: Run, model: str) -> pd.DataFrame:

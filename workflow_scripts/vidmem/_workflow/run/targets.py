@@ -32,8 +32,7 @@ def paper_files(audit: Audit) -> list[str]:
 def default_paper_files(run: Run) -> list[str]:
     """The same for `all`, `tables` and `figures`. An audit of folders or of images has them once it was asked for them."""
     files = paper_files(run.audit)
-    makes_videos = any(model["frames"] > 1 for model in run.config["models"].values())
-    return files if makes_videos and not any(map(is_of_folders, run.invocation.configfiles())) else existing(files)
+    return files if run.audit.moving and not any(map(is_of_folders, run.invocation.configfiles())) else existing(files)
 
 
 def outlived_figures(audit: Audit) -> list[str]:
