@@ -555,7 +555,18 @@ $defs:
               n: {type: integer, minimum: 0}
               of: {type: integer, minimum: 0}
               pairs: {type: array, items: {type: object, required: [held_out, training, score]}}
-          p: {type: number, description: "One-sided exact test of both counts, where held-out clips verify."}
+          baseline:
+            description: Real items that also pass verification (n out of `of`). They are held-out items, or else training items.
+            type: object
+            additionalProperties: false
+            required: [n, of]
+            properties: {n: {type: integer, minimum: 0}, of: {type: integer, minimum: 0}}
+          p: {type: number, description: "One-sided exact test of both counts, where real items verify."}
+          mismatch:
+            description: Where real items verify, how loose the closest copy is on each side. It is 0 for an exact copy.
+            type: object
+            additionalProperties: false
+            properties: {samples: {type: [number, "null"]}, real: {type: [number, "null"]}}
           untested:
             description: Samples with a pair whose frames could not be read again, and one reason. It is untrusted.
             type: object

@@ -11,7 +11,8 @@ from stated_findings import BENCHMARK, FOUND, answer_on, held_out, rows_of
 from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._base.statistics import IntervalRule
 from vidmem._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, WORDS
-from vidmem._decide.evidence import MEMORIZED, Copies, Evidence
+from vidmem._decide.copy_test import Copies
+from vidmem._decide.evidence import MEMORIZED, Evidence
 from vidmem._decide.rules import RULES, Circumstances, answer, nothing_found
 from vidmem._decide.samples import Searched, sample_findings
 from vidmem._decide.table import FROM_HELD_OUT, FROM_TRAINING, findings_from

@@ -29,6 +29,8 @@ SHARPNESS_SIGMAS = (0.6, 1.2, 4.0)
 """Blurs at that size. The finest band is what the first removes, and the middle band lies between the other two."""
 MAX_COARSE_SHARPNESS = 0.1
 """Ratio of the finest to the middle band below which a frame is coarse: it resolves about 40 pixels a side or fewer."""
+MAX_TINY_SIDE = 40
+"""Pixels along the shorter side up to which an image is tiny, however sharp it is."""
 
 
 class Image:
@@ -37,6 +39,7 @@ class Image:
     Attributes:
         pixels: the frame, uint8 [h, w, 3].
         is_coarse: see MAX_COARSE_SHARPNESS.
+        is_tiny: whether it is coarse, or has at most MAX_TINY_SIDE pixels a side.
         grey: the grey levels in which keypoints are detected, uint8. Affine maps between frames refer to its pixels.
         size: width and height of `grey`.
         grid: width and height of `detail`.
@@ -46,6 +49,7 @@ class Image:
         self.pixels = pixels
         levels = cv2.cvtColor(np.ascontiguousarray(pixels), cv2.COLOR_RGB2GRAY)
         self.is_coarse = _is_coarse(levels)
+        self.is_tiny = self.is_coarse or min(levels.shape) <= MAX_TINY_SIDE
         side = float(np.sqrt(levels.size))
         largest_side = MIN_KEYPOINT_SIDE if self.is_coarse else MAX_KEYPOINT_SIDE
         keypoint_side = float(np.clip(side, MIN_KEYPOINT_SIDE, largest_side))

@@ -38,6 +38,10 @@ POLISH_CRITERIA = (cv2.TERM_CRITERIA_COUNT | cv2.TERM_CRITERIA_EPS, 15, 1e-3)
 """Polishing stops after so many iterations, or when the correlation changes by less than this."""
 MAX_POLISH_CHANGE = 0.25
 """Change of scale or shear from which a polished map is discarded, because it is no small correction."""
+MAX_TINY_SHIFT = 4
+"""Pixels of the grid by which a tiny frame is shifted on trial. One of its own pixels is more than polishing bridges."""
+MIN_SHIFTED_CORRELATION = 0.8
+"""Correlation from which that trial is polished."""
 
 
 def overlay(sample: Image, source: Image) -> Overlay:
@@ -51,7 +55,12 @@ def overlay(sample: Image, source: Image) -> Overlay:
         for geometry in geometries(Thumbnail.of(sample.pixels), Thumbnail.of(source.pixels)):
             candidates += _plain_and_mirrored(sample, source, geometry.sample, geometry.source)
         best = max(candidates, key=closeness_of)
-    return max(best, polish_overlay(best), key=closeness_of)
+    best = max(best, polish_overlay(best), key=closeness_of)
+    if sample.is_tiny and source.is_tiny:  # their few keypoints register them only roughly
+        shifted = max(map(_best_shift, _plain_and_mirrored(sample, source, FRAME, FRAME)), key=closeness_of)
+        if shifted.correlation >= MIN_SHIFTED_CORRELATION:
+            best = max(best, replace(polish_overlay(polish_overlay(shifted)), matched=best.matched), key=closeness_of)
+    return best
 
 
 def closeness_of(candidate: Overlay) -> float:
@@ -83,6 +92,15 @@ def polish_overlay(rough: Overlay) -> Overlay:
         if np.abs(correction[:2, :2] - np.eye(2)).max() < MAX_POLISH_CHANGE:
             return replace(rough, warp=rough.warp @ to_pixels @ correction @ np.linalg.inv(to_pixels))
     return rough
+
+
+def _best_shift(whole: Overlay) -> Overlay:
+    """The overlay after the shift that correlates best; see MAX_TINY_SHIFT."""
+    sample, source = whole.details
+    best = cv2.minMaxLoc(cv2.matchTemplate(np.pad(source, MAX_TINY_SHIFT), sample, cv2.TM_CCORR))[3]
+    shift = np.eye(3)
+    shift[:2, 2] = (np.array(best) - MAX_TINY_SHIFT) * whole.sample.size / whole.sample.grid
+    return replace(whole, warp=whole.warp @ shift)
 
 
 def registered_crop(sample: np.ndarray, sources: Iterable[np.ndarray]) -> list[Geometry]:

@@ -312,6 +312,10 @@ def _knows_margins(model: Mapping[str, Any]) -> bool:
     return "prompts" in model["content"].get("memorized", ())
 
 
+def _knows_poses(model: Mapping[str, Any]) -> bool:
+    return "baseline" in model["content"].get("verified", ())
+
+
 def _knows_versions(model: Mapping[str, Any]) -> bool:
     return "n_versions" in model.get("training_sources", ())
 
@@ -329,6 +333,11 @@ def rule_note(now: Mapping[str, Any], before: Mapping[str, Any]) -> str:
         changes.append("0.4.0 judged a match by its score, and now its margin over rival sources counts")
     if _knows_versions(now) != _knows_versions(before):
         changes.append("since 0.6.0 all versions of an image or shot are one source, and the calibration counts sources")
+    if _knows_poses(now) != _knows_poses(before) and _is_verified(now) and _is_verified(before):
+        changes.append(
+            "since 0.7.0 a shared pose is no copy and no version, tiny images are also searched by pixels, "
+            "and copies are weighed against real items"
+        )
     return "; ".join(f"the rule changed: {change}" for change in changes)
 
 

@@ -15,8 +15,9 @@ from .._base.groups import first_names
 from .._base.statistics import Interval, IntervalRule, wilson_interval
 from .._calibrate.margins import MIN_SOURCES_FOR_TAKES
 from .._calibrate.ranks import RankTest
-from .._verify.grades import HELD_OUT
+from .._verify.grades import COPY, HELD_OUT
 from .answers import Floor
+from .copy_test import Copies, least_real_mismatch
 from .table import FROM_HELD_OUT, LEAK, RARE_SCENE, counted_rows, scored_rows
 
 # What a rate can count.
@@ -28,8 +29,6 @@ SCENE_MATCHES = "scenes"
 
 VARIANCE_TOLERANCE = 1e-12
 """A variance up to this is a rounding error of zero, and must not be divided by."""
-COPY_SIGNIFICANCE_LEVEL = 0.01
-"""Where held-out items verify too, the samples must do so more often at this level of a one-sided exact test."""
 
 
 def clustered_interval(flags: pd.Series, clusters: pd.Series, rule: IntervalRule) -> Interval:
@@ -123,34 +122,6 @@ class Comparison:
         return self.rate.interval.high
 
 
-class Copies(NamedTuple):
-    """The counts of the test for copies: `copies` of `samples` are verified, and so are `held_out_copies` of `held_out`."""
-
-    copies: int
-    samples: int
-    held_out_copies: int = 0
-    held_out: int = 0
-
-    @property
-    def p(self) -> float:
-        """Probability of so many copies among the samples or more, if they are like held-out items (Fisher's exact test)."""
-        if not self.copies or not self.held_out:
-            return 1.0
-        table = [[self.copies, self.samples - self.copies], [self.held_out_copies, self.held_out - self.held_out_copies]]
-        return float(scipy.stats.fisher_exact(table, alternative="greater").pvalue)
-
-    @property
-    def are_significant(self) -> bool:
-        """Whether there is a copy, and held-out items verify never or significantly less often."""
-        return self.copies > 0 and (not self.held_out_copies or self.p < COPY_SIGNIFICANCE_LEVEL)
-
-    def bound(self, level: float) -> float:
-        """Upper end of the one-sided exact interval of the rate of verified copies, 0 to 1."""
-        if self.copies >= self.samples:
-            return 1.0
-        return float(scipy.special.betaincinv(self.copies + 1, self.samples - self.copies, level))
-
-
 def _flags_of(rows: pd.DataFrame, counts: str) -> pd.Series:
     """Which rows of the findings count towards the rate of MEMORIZED, COPIES, SCENE_MATCHES or FLAGGED_SAMPLES."""
     if counts == MEMORIZED:
@@ -232,17 +203,33 @@ class Evidence:
         verified = self.held_out_tests.loc[self.held_out_tests["verified"], "sample"]
         return bool(verified.isin(self.real_findings.loc[self.real_findings["role"] == LEAK, "sample"]).any())
 
-    def rate_of_copies(self, samples: pd.DataFrame) -> Comparison | None:
-        """The rate of verified copies among some samples. Its baseline includes the leaks, as in `copies_among`."""
+    @cached_property
+    def baseline_of_copies(self) -> pd.DataFrame:
+        """One row for each real item that copies are weighed against: held-out items with their leaks, or else `real`.
+
+        A training item's duplicates are never its match. A leak has no mismatch, so no single copy outweighs it.
+        """
         if self.held_out_tests.empty:
-            return self.compare(COPIES, samples, self.real)
-        held_out = self.held_out_tests.groupby("sample", as_index=False).agg({"verified": "any", "own_source": "first"})
-        return self.compare(COPIES, samples, held_out)
+            return self.real
+        columns = {"verified": "any", "own_source": "first", "mismatch": "min"}
+        return self.held_out_tests.groupby("sample", as_index=False).agg(columns)
+
+    def rate_of_copies(self, samples: pd.DataFrame) -> Comparison | None:
+        """The rate of verified copies among some samples."""
+        return self.compare(COPIES, samples, self.baseline_of_copies)
 
     def copies_among(self, samples: pd.DataFrame) -> Copies:
-        """The verified copies among some samples, and those among the held-out items."""
-        held_out = self.held_out_tests.groupby("sample")["verified"].any()
-        return Copies(int(samples["verified"].sum()), len(samples), int(held_out.sum()), len(held_out))
+        """The verified copies among some samples, and those among real items. One that a person confirmed counts as exact."""
+        rows = self.findings[self.findings["verified"] & self.findings["sample"].isin(samples["sample"])]
+        real = self.baseline_of_copies
+        return Copies(
+            copies=int(samples["verified"].sum()),
+            samples=len(samples),
+            real_copies=int(real["verified"].sum()),
+            real=len(real),
+            mismatch=float(rows["mismatch"].mask(rows["decision"] == COPY, 0.0).min()),
+            real_mismatch=least_real_mismatch(real.loc[real["verified"], "mismatch"]),
+        )
 
     @cached_property
     def copy_tests(self) -> list[tuple[pd.DataFrame, Copies]]:

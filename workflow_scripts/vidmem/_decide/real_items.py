@@ -91,6 +91,7 @@ def _with_tests(rows: pd.DataFrame, tests: pd.DataFrame, threshold: float, metri
             else:  # another metric has a score only for its own best pair
                 row["reaches_threshold"] &= test["reference"] == row["source"]
             row |= {"source": test["reference"], "pixels_show_copy": test["verified"], "template": test["shared"]}
+            row["mismatch"] = test["mismatch"]
             row["video"] = test.get("video", row["video"])
         result = results.get((row["sample"], row["source"]))
         if result:

@@ -12,7 +12,8 @@ from typing import NamedTuple
 
 from .._base.text import percent, some
 from .answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, AnswerRule, enough_clips
-from .evidence import FLAGGED_PROMPTS, SCENE_MATCHES, Comparison, Copies, Evidence, Rate
+from .copy_test import Copies
+from .evidence import FLAGGED_PROMPTS, SCENE_MATCHES, Comparison, Evidence, Rate
 from .table import COMMON_SCENE
 
 SUSPICION_LEVEL = 0.1
@@ -93,7 +94,7 @@ def no_score(evidence: Evidence, circumstances: Circumstances) -> Grounds | None
 
 
 def verified_copies(evidence: Evidence, circumstances: Circumstances) -> Grounds | None:
-    """One verified copy decides, unless held-out items verify about as often."""
+    """One verified copy decides, unless real items verify about as often and as closely."""
     for samples, counts in evidence.copy_tests:
         if not counts.are_significant:
             continue
@@ -104,8 +105,10 @@ def verified_copies(evidence: Evidence, circumstances: Circumstances) -> Grounds
             comparison = evidence.rate_of_copies(samples)
             items = some(len(evidence.copied_items), f"training {circumstances.training_noun}")
             reason = f"{_copies_in_words(counts)} of {items} ({percent(counts.copies / counts.samples)})"
-        if counts.held_out_copies:
-            reason += f"; samples verify more often than {_held_out_in_words(counts)}"
+        if counts.real_copies and counts.are_more_frequent:
+            reason += f"; samples verify more often than {_real_in_words(evidence, counts)} (p = {counts.p:.2g})"
+        elif counts.real_copies:
+            reason += f"; the verifier also passes {_real_in_words(evidence, counts)}, but the best copy is clearly closer"
         return Grounds(reason, comparison)
     return None
 
@@ -144,17 +147,19 @@ def above_benchmark(evidence: Evidence, circumstances: Circumstances) -> Grounds
 
 
 def held_out_copies(evidence: Evidence, _: Circumstances) -> Grounds | None:
-    """There are verified copies, but held-out items verify about as often."""
+    """There are verified copies, but real items verify about as often and as closely. These need not be held out."""
     for samples, counts in evidence.copy_tests:
         if counts.copies:
-            reason = f"{_copies_in_words(counts)}, but so are {_held_out_in_words(counts)}"
+            copies = f"{_copies_in_words(counts)} ({percent(counts.copies / counts.samples)})"
+            real = f"{_real_in_words(evidence, counts)} ({percent(counts.real_copies / counts.real)}, p = {counts.p:.2g})"
+            reason = f"{copies}, but so {'is' if counts.real_copies == 1 else 'are'} {real}"
             if evidence.is_conditioned:
                 remedy = "Generate more samples, from training videos and from held-out ones."
             elif evidence.has_leaks:
                 reason = f"the data has duplicates: {reason}"
                 remedy = "Remove the held-out items that duplicate training items; vidmem duplicates --against finds them."
             else:
-                remedy = "Look at these copies in the report, or add samples and held-out items."
+                remedy = f"They may be look-alikes. {REVIEW_REMEDY}"
             return Grounds(reason, evidence.rate_of_copies(samples), remedy=remedy)
     return None
 
@@ -411,8 +416,9 @@ def _too_few_in_words(evidence: Evidence) -> str:
     return f"{samples}, which may be chance (p = {evidence.p_of_memorized:.2g}){_chance_in_words(evidence)}"
 
 
-def _held_out_in_words(counts: Copies) -> str:
-    return f"{counts.held_out_copies:,} of {some(counts.held_out, 'held-out item')} (p = {counts.p:.2g})"
+def _real_in_words(evidence: Evidence, counts: Copies) -> str:
+    noun = "real item" if evidence.held_out_tests.empty else "held-out item"
+    return f"{counts.real_copies:,} of {some(counts.real, noun)}"
 
 
 def _rate_in_words(evidence: Evidence, comparison: Comparison) -> str:

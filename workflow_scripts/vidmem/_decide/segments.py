@@ -100,6 +100,7 @@ def _add_test(segment: Segment, test: Mapping[str, Any], is_preferred: bool) -> 
     for column, result in results.items():
         segment[column] = bool(segment.get(column) or result)
     if test["verified"]:
+        segment["mismatch"] = min(test["mismatch"], segment.get("mismatch", test["mismatch"]))
         segment["duplicates"] = " ".join([*segment.get("duplicates", "").split(), *test["duplicates"].split()])
     if test["reason"] and not segment.get("note"):
         segment["note"] = f"not verified: {test['reason']}"

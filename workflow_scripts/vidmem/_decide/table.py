@@ -58,6 +58,7 @@ EVIDENCE_COLUMNS: dict[str, Any] = {
     "memorized_from": np.nan,  # the score that has the required margin; NaN where only a copy is memorized
     "tested": False,  # whether the verifier has compared the pixels
     "pixels_show_copy": False,
+    "mismatch": np.nan,  # how loose that copy is; 0 for an exact one
     "pixels_show_scene": False,
     "contested": False,  # whether the pixels agree, and only a rival keeps the pair from being a copy
     "template": 0,  # training items that share what matches, such as a watermark; 0 for no template
@@ -65,7 +66,7 @@ EVIDENCE_COLUMNS: dict[str, Any] = {
     "decision": "",  # a person's: 'copy', 'same scene' or 'unrelated'
     "labelled_wrong": False,  # whether a file of labels gives the pair a 0
 }
-"""Columns from which `judged` derives the finding."""
+"""Columns from which `judged` derives the finding, and the strength of a copy."""
 SAMPLE_COLUMNS: dict[str, Any] = {
     "largest_template": 0,  # in any part of the sample
     "template_source": "",

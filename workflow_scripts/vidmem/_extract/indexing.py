@@ -90,7 +90,7 @@ class Describer:
                 self._network[0].parent if reusable else None,
             )
         unshrunk = replace(self._preset, shrink=None)  # `resized` has shrunk them
-        return lambda frames: without_plain(np.concatenate(list(describe(frames, preset=unshrunk))), plain)
+        return lambda frames: without_plain(np.concatenate(list(describe(frames, preset=unshrunk))), plain, frames)
 
     def unload(self) -> None:
         """Free the network's 130 MB, until it is needed again."""

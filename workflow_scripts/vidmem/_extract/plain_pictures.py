@@ -11,6 +11,7 @@ from contextlib import suppress
 from itertools import islice
 from pathlib import Path
 
+import cv2
 import numpy as np
 import pandas as pd
 import PIL
@@ -26,7 +27,7 @@ SIDE = 256
 PLAIN = 0.45
 """Cosine from which on a frame counts as plain. 84 % of 336 title cards in other fonts and colours reach it by sscd-288,
 and 93 % do by sscd-160. Frames of the default audit, 400 pictures of CIFAR-10 and 150 handwritten digits have at most 0.39.
-A photograph that fills a tenth of a black frame may reach it."""
+Small figures on a plain ground reach it too, so shows_figure has the last word."""
 GROUNDS = [
     ((0, 0, 0), (255, 255, 255)), ((255, 255, 255), (0, 0, 0)), ((20, 30, 110), (250, 220, 60)),
     ((255, 255, 255), (200, 30, 30)), ((10, 70, 30), (255, 255, 255)), ((0, 0, 0), (240, 150, 40)),
@@ -35,6 +36,16 @@ GROUNDS = [
 """Colours of a ground and of the words on it, RGB."""
 LINES = [(1, 22), (1, 44), (2, 28), (3, 28), (4, 24), (6, 26), (8, 18), (12, 14)]
 """Lines of words on a card, and their height in pixels."""
+MAX_FIGURES = 3
+"""Separate shapes on a plain ground that are figures, such as moving digits. Words have more."""
+MIN_FIGURE_HEIGHT = 0.18
+"""Height of the tallest of them, as a fraction of the frame's. The letters of a title are lower."""
+MIN_FIGURE_LEVELS = 64
+"""Grey levels by which it stands out from the ground."""
+MIN_GROUND_SHARE = 0.6
+"""Fraction of the frame that has the level of the ground, to within a tenth of that contrast. A gradient has less."""
+MAX_SPECK_SHARE = 0.2
+"""A shape with less than this fraction of the largest one's area is a speck or a loose stroke, and is not counted."""
 
 
 def plain_descriptors(describe: Callable[[np.ndarray], Iterator[np.ndarray]], folder: Path | None = None) -> np.ndarray:
@@ -64,15 +75,30 @@ def shipped_descriptors(computed_by: str) -> np.ndarray | None:
     return np.load(path).astype(np.float32) if path.is_file() else None
 
 
-def without_plain(descriptors: np.ndarray, plain: np.ndarray) -> np.ndarray:
+def without_plain(descriptors: np.ndarray, plain: np.ndarray, frames: np.ndarray | None = None) -> np.ndarray:
     """The descriptors, but zeros for every frame that is plain.
 
     Args:
         descriptors: float [n, d], unit norm.
         plain: of plain_descriptors, float [m, d].
+        frames: uint8 [n, h, w, 3]. Those that show a figure keep their descriptors.
     """
     shows = (descriptors.astype(np.float32) @ plain.T).max(axis=1) < PLAIN
+    if frames is not None:
+        shows[~shows] = [shows_figure(frame) for frame in frames[~shows]]
     return np.where(shows[:, None], descriptors, descriptors.dtype.type(0))
+
+
+def shows_figure(frame: np.ndarray) -> bool:
+    """Whether a frame uint8 [h, w, 3] has a few large shapes on a plain ground. To SSCD, they look like lettering."""
+    grey = cv2.cvtColor(np.ascontiguousarray(frame), cv2.COLOR_RGB2GRAY)
+    contrast = np.abs(grey - np.median(grey))
+    if contrast.max() < MIN_FIGURE_LEVELS or np.quantile(contrast, MIN_GROUND_SHARE) > contrast.max() / 10:
+        return False
+    shapes = cv2.connectedComponentsWithStats((contrast > contrast.max() / 3).astype(np.uint8))[2][1:]
+    areas = shapes[:, cv2.CC_STAT_AREA]
+    heights = shapes[areas >= MAX_SPECK_SHARE * areas.max(), cv2.CC_STAT_HEIGHT]
+    return len(heights) <= MAX_FIGURES and bool(heights.max() >= MIN_FIGURE_HEIGHT * len(grey))
 
 
 def cards() -> Iterator[np.ndarray]:

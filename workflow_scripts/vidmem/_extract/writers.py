@@ -81,7 +81,7 @@ class DescriptorFiles:
         while self._waiting and sum(map(len, self._waiting)) >= least:
             together = np.concatenate(self._waiting)
             for block in self._frames(together[: self._batch]):
-                self._writer.append(without_plain(block, self._plain))
+                self._writer.append(without_plain(block, self._plain, together[: self._batch]))
             self._waiting = [together[self._batch :]] if len(together) > self._batch else []
 
     def __exit__(self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None) -> None:

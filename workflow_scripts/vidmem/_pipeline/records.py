@@ -26,6 +26,7 @@ from .._metrics.registry import GSSCD, KINDS
 from .._search.references import ReferenceShards
 from .._sources.table import Sources
 from .._sources.versions import VersionFinder
+from .._verify.tiny_images import TinyImageSearch
 
 if TYPE_CHECKING:
     from .._search.index_recall import CertifiedIndex
@@ -201,6 +202,11 @@ class Corpus:
     def versions(self) -> VersionFinder:
         """Finds the versions of its items among the training items, and remembers them."""
         return VersionFinder(self.references["content"], self.footage, self.sources)
+
+    @cached_property
+    def tiny_images(self) -> TinyImageSearch:
+        """Searches its training images by their pixels, and remembers them."""
+        return TinyImageSearch(self.references["content"], self.footage)
 
     @cached_property
     def clip_shards(self) -> ClipShards:

@@ -37,6 +37,7 @@ from .._verify.lettering import plain_pairs
 from .._verify.queries import MAX_TESTS_PER_PART, Query, verify_halves, verify_query
 from .._verify.rivals import COMPARED_ITEMS
 from .._verify.templates import without_templates
+from .._verify.tiny_images import PIXEL_CORRELATION
 from .._verify.verifier import Verifier
 from ..errors import ClipError, VidmemError
 from .records import Matches, Settings
@@ -198,11 +199,26 @@ def _queries(pairs: pd.DataFrame, matches: Matches) -> list[Query]:
         ranked.setdefault(match["query"], []).append(match)
     plain = {name for name in ranked if roles.get(name) != LEFT_OUT and not features.of(name).any()}
     ranked |= plain_pairs(sorted(plain), features, references, matches.queries.footage, matches.corpus.footage)
+    _add_pixel_neighbours({name: own for name, own in ranked.items() if name not in plain}, matches)
     versions = _versions_of_best(pairs, matches)
     return [
         Query(name, ranked[name], roles.get(name, SAMPLE), name in plain, versions.get(name, frozenset()))
         for name in sorted(ranked)
     ]
+
+
+def _add_pixel_neighbours(ranked: dict[str, list[Match]], matches: Matches) -> None:
+    """Mark the matches of each tiny image that are nearest by pixels, and append those that SSCD has not found."""
+    best = {name: own[0]["reference"] for name, own in ranked.items()}
+    nearest = matches.corpus.tiny_images.pairs(best, matches.queries.features["content"], matches.queries.footage)
+    if matches.queries.roles:
+        nearest = matches.corpus.sources.without_takes(outside_own_video(nearest))
+    for pair in nearest.to_dict("records"):
+        own = ranked[pair["query"]]
+        if known := next((match for match in own if match["reference"] == pair["reference"]), None):
+            known[PIXEL_CORRELATION] = pair[PIXEL_CORRELATION]
+        else:
+            own.append(pair | {IS_ROUGH: True})
 
 
 def _verifier_for(batch: Sequence[Query], matches: Matches, layouts: LayoutMatcher | None) -> Verifier:

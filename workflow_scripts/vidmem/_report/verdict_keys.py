@@ -110,16 +110,19 @@ def _verified(evidence: Evidence, training: pd.DataFrame, n_usable: int) -> dict
         for pair in closest.itertuples()
     ]
 
+    baseline = {"n": counts.real_copies, "of": counts.real}
     keys: dict[str, Any] = {
         "n": counts.copies,
         "of": counts.samples,
         "high": number(counts.bound(evidence.interval.level)),
         "training": evidence.copied_items,
         "n_worth_a_look": int((samples["grade"] == LOOK).sum()),
-        "held_out": {"n": counts.held_out_copies, "of": counts.held_out, "pairs": pairs},
+        "held_out": (baseline if len(held_out) else {"n": 0, "of": 0}) | {"pairs": pairs},
+        "baseline": baseline,
     }
-    if counts.held_out_copies:
+    if counts.real_copies:
         keys["p"] = counts.p
+        keys["mismatch"] = {"samples": number(counts.mismatch), "real": number(counts.real_mismatch)}
     if len(reasons := samples.loc[samples["why_untested"] != "", "why_untested"]):
         keys["untested"] = {"n": len(reasons), "reason": reasons.iloc[0]}
     return keys

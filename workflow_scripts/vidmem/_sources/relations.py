@@ -7,7 +7,7 @@ Any other item that scores MIN_ALIKE_SCORE is a *look-alike*.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 import numpy as np
@@ -15,27 +15,41 @@ import numpy as np
 from .._align.images import Image
 from .._align.in_space import CONCLUSIVE_INLIERS, overlay_by_keypoints
 from .._align.keypoints import MIN_INLIERS
+from .._align.mismatch import mismatch_of
 from .._datasets.recording import Recording
 from .._duplicates.compare.same_frames import same_frames
 from .._duplicates.compare.second_look import at_keyframes, keyframe_scores
-from .._duplicates.compare.shared_footage import DUPLICATE, MIN_SHARED_S, NEAR, OVERLAP, SCENE, Shared, Span, shared_footage
+from .._duplicates.compare.shared_footage import (
+    DUPLICATE,
+    LOOSE_END_S,
+    MIN_SHARED_S,
+    NEAR,
+    OVERLAP,
+    SCENE,
+    Shared,
+    Span,
+    shared_footage,
+)
 from .._duplicates.compare.surroundings import is_compiled
 from .._duplicates.compare.views import View, closest_view, usual_views
 from .._extract.indexing import Features
 from .._verify.agreement import MIN_CHANGE_EVIDENCE
 from .._verify.moments import SAMPLE_REACH_S, SOURCE_REACH_S, Moment
-from .._verify.pairs import Pair
+from .._verify.pairs import MAX_DIFFERING, Pair
+from .._verify.pose import is_drawing, shares_only_pose
 from .graphics import differs_only_by_graphics
 from .places import Place
 
 MIN_ALIKE_SCORE = 0.4
 """GSSCD of keyframes from which two items look alike, and may be versions. Refinement lifts many such pairs over 0.5."""
-MAX_TINY_SIDE = 40
-"""Pixels along the side of an image up to which graphics cannot be told from content."""
 MIN_VIEW_AGREEMENT = 0.35
 """Share of their detail in which two registered frames must agree before graphics are sought. A banner leaves about half."""
 MIN_UNBROKEN_SHARE = 0.7
 """Two cuts of one shot agree for this share of the time in which both run. Videos with a shared intro go on differently."""
+MIN_PARTING_MISMATCH = 0.1
+"""Mismatch from which the last frames of two videos may show other events, as small as the movement of a finger."""
+MIN_PARTING_RATIO = 5
+"""They do if it is so many times that of the first frames. Compression and edits change all frames about equally."""
 
 
 class Link(NamedTuple):
@@ -54,7 +68,9 @@ def link_between(one: Features, other: Features) -> Link | None:
     videos = one.recording, other.recording
     if all(video.frames == 1 for video in videos):
         view = one_picture(*(Moment(video, 0, 0).image for video in videos))
-        return Link(place := _place_in_frame(view), place.is_mutual) if view else None
+        if view is None or _are_look_alikes(view):
+            return None
+        return Link(place := _place_in_frame(view), place.is_mutual)
     shared = shared_footage(one, other)
     is_shared = shared.relation in (DUPLICATE, OVERLAP)
     if any(video.frames == 1 for video in videos):
@@ -66,7 +82,7 @@ def link_between(one: Features, other: Features) -> Link | None:
 
 def one_picture(one: Image, other: Image) -> View | None:
     """The view under which two frames are one picture; None if there is none."""
-    are_tiny = [image.is_coarse or min(image.pixels.shape[:2]) <= MAX_TINY_SIDE for image in (one, other)]
+    are_tiny = one.is_tiny, other.is_tiny  # their graphics cannot be told from content
     if any(are_tiny) and (view := closest_view(one, other)).is_nearly_equal:
         return view
     if all(are_tiny):
@@ -75,6 +91,13 @@ def one_picture(one: Image, other: Image) -> View | None:
         if view.agreement >= MIN_VIEW_AGREEMENT and differs_only_by_graphics(view):
             return view
     return None
+
+
+def _are_look_alikes(view: View) -> bool:
+    """Whether two images pass for one picture only because they are simple, as two digits or the icons of two letters do."""
+    images = view.sample, view.source
+    are_simple = any(image.is_tiny for image in images) or all(map(is_drawing, images))
+    return are_simple and shares_only_pose(view)
 
 
 def _views(one: Image, other: Image) -> Iterator[View]:
@@ -125,6 +148,8 @@ def _link_of_videos(one: Recording, other: Recording, shared: Shared) -> Link | 
     view = next(filter(None, (one_picture(*frames) for frames in _aligned_frames(one, other, longest))), None)
     if view is None:  # they change alike, as two subjects before one moving backdrop do
         return None
+    if _share_only_start(one, other, longest):
+        return None
     first, end = _fractions(one, longest)
     other_first, other_end = ((second - other.start_s) * other.fps / other.frames for second in longest[2:])
     scale = (other_end - other_first) / (end - first) or 1.0
@@ -133,17 +158,44 @@ def _link_of_videos(one: Recording, other: Recording, shared: Shared) -> Link | 
     return Link(place, place.is_mutual and _is_cut(one, shared, place.inverse) and _is_cut(other, swapped, place))
 
 
+def _share_only_start(one: Recording, other: Recording, span: Span) -> bool:
+    """Whether two videos begin with the same frames, and end with other events in that scene."""
+    if max(span.start_s - one.start_s, span.other_start_s - other.start_s) > LOOSE_END_S:
+        return False
+    first, *last = (
+        frame.view for frame in same_frames(one, other, _seconds_at(one, other, span, (0, 0.85, 0.95)), _speed(span))
+    )
+    least = max(MIN_PARTING_MISMATCH, MIN_PARTING_RATIO * mismatch_of(first))
+
+    def has_parted(view: View) -> bool:
+        if not view.shows_one_scene or mismatch_of(view) < least:
+            return False
+        has_late_caption = view.differing > MAX_DIFFERING and differs_only_by_graphics(view)
+        return not has_late_caption
+
+    return all(map(has_parted, last))
+
+
+def _seconds_at(one: Recording, other: Recording, span: Span, shares: Sequence[float]) -> list[tuple[float, float]]:
+    """The seconds of both videos at some fractions of a span."""
+    own = np.interp(shares, (0, 1), span[:2]) - one.start_s
+    theirs = np.interp(shares, (0, 1), span[2:]) - other.start_s
+    return list(zip(own.tolist(), theirs.tolist()))
+
+
+def _speed(span: Span) -> float:
+    return abs((span.other_end_s - span.other_start_s) / (span.end_s - span.start_s)) or 1.0
+
+
 def _aligned_frames(one: Recording, other: Recording, span: Span) -> Iterator[tuple[Image, Image]]:
     """Frames of two videos that should be equal: sampled ones, which cost little, and then the closest ones in their files."""
-    starts = np.array([span.start_s - one.start_s, span.other_start_s - other.start_s])
-    lengths = np.array([span.end_s - span.start_s, span.other_end_s - span.other_start_s])
-    moments = [tuple(starts + share * lengths) for share in (1 / 2, 1 / 4, 3 / 4)]
+    moments = _seconds_at(one, other, span, (1 / 2, 1 / 4, 3 / 4))
     own, theirs = (
         Moment(video, min(round(second * video.fps), video.frames - 1), 0).image
         for video, second in zip((one, other), moments[0])
     )
     yield own, theirs
-    for frame in same_frames(one, other, moments, abs(lengths[1] / lengths[0]) or 1.0):
+    for frame in same_frames(one, other, moments, _speed(span)):
         yield frame.view.sample, frame.view.source
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+from .._align.mismatch import is_close
 from .layout import Layout, LayoutMatcher
 from .pairs import MAX_DIFFERING, Pair
 
@@ -13,6 +14,8 @@ MIN_PIXEL_AGREEMENT = 0.8
 """Fraction of their detail in which two images must agree for the pixels to settle it. Below it, the layout decides."""
 MIN_REDRAWN_SCORE = 0.5
 """GSSCD that a copy needs if only its layout agrees. Any two portraits have one layout, and comparing it runs the network."""
+MAX_SOFT_MISMATCH = 0.15
+"""Mismatch below which two tiny images agree, whatever their correlation. Two handwritten ones come down to 0.16."""
 
 
 class Agreement(NamedTuple):
@@ -29,7 +32,7 @@ class Agreement(NamedTuple):
 
 def agreement_of(pair: Pair, score: float, layouts: LayoutMatcher | None) -> Agreement:
     """Test a pair with this GSSCD by its pixels, and by its layout where the pixels leave the question open."""
-    by_pixels = pixels_agree(pair)
+    by_pixels = pixels_agree(pair) or _is_soft_tiny_copy(pair)
     may_be_copy = by_pixels or score >= MIN_REDRAWN_SCORE
     if layouts and may_be_copy and needs_layout(pair):
         return Agreement(by_pixels, layouts.compare(pair.overlay))
@@ -46,6 +49,12 @@ def pixels_agree(pair: Pair) -> bool:
         # Two takes of a room in which nothing happens have matching keypoints, so their frames must be equal.
         return pair.overlay.differing <= MAX_DIFFERING
     return pair.overlay.has_one_source
+
+
+def _is_soft_tiny_copy(pair: Pair) -> bool:
+    """Whether two tiny images differ only in sharpness. A shift by half a pixel blurs a thin stroke."""
+    is_tiny = pair.overlay.sample.is_tiny and pair.overlay.source.is_tiny and not pair.are_videos
+    return is_tiny and pair.overlay.shows_one_scene and is_close(pair.overlay) and pair.mismatch < MAX_SOFT_MISMATCH
 
 
 def needs_layout(pair: Pair) -> bool:

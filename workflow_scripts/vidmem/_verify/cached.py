@@ -41,8 +41,8 @@ class CachedVerifier(Verifier):
         count = count_entry.load()
         stored = None if count is None else finding_entry(count).load()
         if stored is not None:
-            verified, shared, ranks, scene, contested, close_take = stored
-            return Finding(verified, shared, tuple(names[rank] for rank in ranks), scene, contested, names[close_take])
+            fields, ranks, close_take = stored
+            return Finding(*fields)._replace(duplicates=tuple(names[rank] for rank in ranks), close_take=names[close_take])
 
         failed_reads = self.footage.failed_reads
         counter = _CountingIterator(ranked)
@@ -50,9 +50,8 @@ class CachedVerifier(Verifier):
         if self.footage.failed_reads == failed_reads:  # a rival that was skipped may be readable next time
             ranks = [names.index(name) for name in finding.duplicates]
             count_entry.save(counter.requests)
-            finding_entry(counter.requests).save(
-                (finding.verified, finding.shared, ranks, finding.scene, finding.contested, names.index(finding.close_take))
-            )
+            without_ids = finding._replace(duplicates=(), close_take="")
+            finding_entry(counter.requests).save((without_ids, ranks, names.index(finding.close_take)))
         return finding
 
     def is_same_lettering(self, match: Match) -> bool:

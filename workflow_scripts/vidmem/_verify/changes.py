@@ -40,11 +40,13 @@ class Change(NamedTuple):
     Attributes:
         score: 0 for unrelated changes, 1 for equal ones over SEGMENT_S.
         rows, columns: its frames in the sample and in the source, int [n]. They are empty if no score is positive.
+        ceiling: the score of equal videos of this length, 0..1.
     """
 
     score: float
     rows: np.ndarray
     columns: np.ndarray
+    ceiling: float = 1.0
 
 
 class _Segments(NamedTuple):
@@ -99,12 +101,13 @@ def shared_change(sample: np.ndarray, source: np.ndarray, correlations: np.ndarr
         costs = MISSING_OVERLAP_COST * np.maximum(0, 1 - (segments.overlap + lag) / available_frames)
         if speed != 1:
             costs += OTHER_SPEED_COST
-        scores = (similarities - costs) * np.sqrt(available_frames / wanted_frames)
+        ceiling = math.sqrt(available_frames / wanted_frames)
+        scores = (similarities - costs) * ceiling
 
         index = scores.argmax()
         if scores[index] > best.score:
             rows = segments.first[index] + np.arange(2 * segments.half[index])
-            best = Change(float(scores[index]), rows, segments.columns[segments.line[index], rows])
+            best = Change(float(scores[index]), rows, segments.columns[segments.line[index], rows], ceiling)
         if best.score >= CONCLUSIVE_CHANGE_SCORE:
             break
     return best

@@ -5,12 +5,15 @@ docs/reference/methods/verification.md has its equations, its constants, and the
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable, Iterable
 from typing import NamedTuple
 
+from .._align.keypoints import MIN_INLIERS
 from .agreement import MIN_REDRAWN_SCORE, agreement_of
 from .layout import LayoutMatcher
 from .pairs import Pair
+from .pose import shares_only_pose
 from .rivals import Rival, compare_with_rivals, count_template_items
 
 SecondLook = Callable[[Pair, float], bool]
@@ -18,7 +21,7 @@ SecondLook = Callable[[Pair, float], bool]
 
 
 class Finding(NamedTuple):
-    """What the pixels say of a pair. All fields but the last are columns of the verifier's table.
+    """What the pixels say of a pair. All fields but `close_take` are columns of the verifier's table.
 
     Attributes:
         verified: whether the sample is a copy of the source.
@@ -27,6 +30,7 @@ class Finding(NamedTuple):
         scene: whether the pair shows the same scene, and is no copy.
         contested: whether the pair agrees, and fails only because a rival explains the sample nearly as well.
         close_take: the id of that rival, if it is one training item.
+        mismatch: for a copy, Pair.mismatch.
     """
 
     verified: bool
@@ -35,6 +39,7 @@ class Finding(NamedTuple):
     scene: bool = False
     contested: bool = False
     close_take: str = ""
+    mismatch: float = math.nan
 
 
 def judge_pair(
@@ -45,7 +50,7 @@ def judge_pair(
     layouts: LayoutMatcher | None,
     second_look: SecondLook | None = None,
 ) -> Finding:
-    """A sample is a copy if it agrees with its source, and no other take of the scene explains it nearly as well.
+    """A sample is a copy if it agrees with its source in more than a pose, and no other take explains it nearly as well.
 
     Any other pair is the same scene, a template such as a watermark, or unrelated.
     Blank samples, such as a title card, do not come here: queries.py compares their lettering instead.
@@ -56,15 +61,14 @@ def judge_pair(
         other_moments: other frames of the source video that resemble the matching one.
         layouts: None if the network has no suitable feature map. Pixels alone then decide.
     """
-    agreement = agreement_of(pair, score, layouts)
-    if agreement.holds:
+    if not _is_common_pose(pair) and (agreement := agreement_of(pair, score, layouts)).holds:
         comparison = compare_with_rivals(pair, score, agreement, rivals, other_moments, layouts)
         if comparison.has_close_take:
             return Finding(verified=False, scene=True, contested=True, close_take=comparison.close_take)
-        return Finding(verified=True, duplicates=comparison.duplicates)
+        return Finding(verified=True, duplicates=comparison.duplicates, mismatch=pair.mismatch)
 
     if second_look and pair.are_videos and score >= MIN_REDRAWN_SCORE and second_look(pair, score):
-        return Finding(verified=True)
+        return Finding(verified=True, mismatch=0.0)
     if pair.overlay.shows_one_scene:
         return Finding(verified=False, scene=True)
     template_items = count_template_items(pair, rivals)
@@ -72,3 +76,13 @@ def judge_pair(
         return Finding(verified=False, shared=template_items)
     # Frames that agree broadly, but not in their centre, still show one place.
     return Finding(verified=False, scene=pair.overlay.is_broad)
+
+
+def _is_common_pose(pair: Pair) -> bool:
+    """Whether a pair may be two subjects in one pose. Two videos can pass for that only in one scene without movement."""
+    if pair.are_videos and (not pair.overlay.shows_one_scene or pair.change):
+        return False
+    # An image falls between the sampled frames of a video, so its fine detail differs. Keypoints take its place.
+    if pair.sample.is_video != pair.source.is_video and pair.overlay.inliers >= MIN_INLIERS:
+        return False
+    return shares_only_pose(pair.overlay)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterable
 
 import pandas as pd
@@ -47,6 +48,7 @@ VERIFICATION_TYPES = {
     "untested_versions": "str",
     "overlaps": "str",
     "same_footage": "str",
+    "mismatch": "float64",
 }
 """The columns of the verifier's table.
 
@@ -60,6 +62,7 @@ tested: whether the pixels were compared. If that failed, `reason` says why.
 contested: whether the pixels agree, and the pair fails only because a rival explains the query nearly as well.
 versions, untested_versions, overlaps: the ids in the match's Versions; '' if they were not sought.
 same_footage: the ids of the items with footage of the match's source, or of a real query's. They are no rivals.
+mismatch: how loose a copy is, from 0 for an exact one to about 1; NaN for any other pair, and for a real item's duplicate.
 """
 UNTESTED_ROW = {
     "verified": False,
@@ -74,6 +77,7 @@ UNTESTED_ROW = {
     "untested_versions": "",
     "overlaps": "",
     "same_footage": "",
+    "mismatch": math.nan,
 }
 """The values of a pair without a finding."""
 

@@ -9,6 +9,7 @@ import numpy as np
 
 from .._align.images import DETAIL_SIGMAS, distances
 from .._align.in_space import overlay
+from .._align.mismatch import mismatch_of
 from .._align.overlays import EQUAL_CORRELATION, MIN_DIFFERING_DISTANCE, Overlay
 from .changes import HALF_GRID_NEIGHBOURHOOD, OTHER_SPEED_COST, Change, shared_change
 from .moments import Moment, band_pass, on_grid
@@ -132,6 +133,16 @@ class Pair:
         if self.sample.direction < 0:
             score = max(0.0, score - OTHER_SPEED_COST)
         return score * (1 - self._static_differing(self.change))
+
+    @cached_property
+    def mismatch(self) -> float:
+        """How loose a copy is: 0 if it is exact, and about 1 at the loosest.
+
+        With a `change`, it is the fraction that the evidence lacks of that of equal videos. Otherwise see mismatch_of.
+        """
+        if not self.change:
+            return mismatch_of(self.overlay)
+        return max(0.0, 1 - self.evidence / self.change.ceiling)
 
     def _static_differing(self, change: Change) -> float:
         sample_levels = self._shots.sample_coarse[change.rows].std(axis=0)

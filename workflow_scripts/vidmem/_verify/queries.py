@@ -13,12 +13,17 @@ from .candidates import MIN_TESTED_SCORE, RIVAL_CANDIDATES, Match
 from .copies import Finding
 from .grades import LEFT_OUT, OTHER_MOMENT, SAMPLE
 from .rivals import COMPARED_ITEMS, TEMPLATE_ITEMS
+from .tiny_images import PIXEL_CORRELATION
 from .verifier import Verifier
 
 MAX_TESTS_PER_PART = 2
 """Matches that are tested for one part of a query before it is taken to be no copy."""
 MAX_TESTED_SCORE_GAP = 0.15
 """Most by which the GSSCD of a further match of that part may lie below that of the first."""
+MIN_PROPOSED_CORRELATION = 0.8
+"""Correlation from which the nearest training image by pixels is tested, whatever its GSSCD."""
+PIXEL_RIVALS = 2
+"""Rivals of a tiny image that are chosen by their pixels. They are compared first."""
 PART_MARGIN_S = 0.25
 """Seconds before and after a segment within which another match concerns the same part of the sample."""
 
@@ -65,7 +70,9 @@ class Query(NamedTuple):
         best_of = {other["reference"]: other for other in reversed(self.matches)}
         del best_of[match["reference"]]
         ranked = sorted(best_of.values(), key=lambda other: -other["score"])
-        others = [other for other in ranked if other["reference"] not in versions][:RIVAL_CANDIDATES]
+        others = [other for other in ranked if other["reference"] not in versions]
+        nearest = {other["reference"]: other | {"score": 1.0} for other in _nearest_by_pixels(others)[:PIXEL_RIVALS]}
+        others = [*nearest.values(), *(other for other in others if other["reference"] not in nearest)][:RIVAL_CANDIDATES]
         marked = [other | {"is_version": True} for other in ranked if other["reference"] in versions][:COMPARED_ITEMS]
         return sorted(others + marked, key=lambda other: -other["score"])
 
@@ -114,8 +121,25 @@ def _rows_of_parts(query: Query, verifier: Verifier, relations: Relations) -> li
         if earlier and match["score"] < earlier[0]["score"] - MAX_TESTED_SCORE_GAP:
             continue
         tested.append(_tested_row(query, match, verifier, relations))
+    if proposed := _proposed_by_pixels(query, tested):
+        row = _tested_row(query, proposed, verifier, relations)
+        if row["verified"]:
+            tested.append(row)
     best = tested[0] if tested else query.matches[0]
     return [best | {"counted": True}, *tested[1:], *beside_templates]
+
+
+def _nearest_by_pixels(matches: list[Match]) -> list[Match]:
+    return sorted((match for match in matches if PIXEL_CORRELATION in match), key=lambda match: -match[PIXEL_CORRELATION])
+
+
+def _proposed_by_pixels(query: Query, tested: list[dict]) -> Match | None:
+    """The nearest training image of a tiny query, unless it is far off, or the tests so far have settled the question."""
+    nearest = next(iter(_nearest_by_pixels(query.matches)), None)
+    if nearest is None or nearest[PIXEL_CORRELATION] < MIN_PROPOSED_CORRELATION:
+        return None
+    is_settled = any(row["verified"] or row["reference"] == nearest["reference"] for row in tested)
+    return None if is_settled else nearest
 
 
 def verify_halves(name: str, verifier: Verifier) -> list[dict]:
@@ -158,7 +182,7 @@ def _finding(query: Query, match: Match, verifier: Verifier, relations: Relation
         return Finding(verified=False)
     if match.get("sharing_items", 0) >= TEMPLATE_ITEMS:
         return Finding(verified=False, shared=match["sharing_items"])
-    return Finding(verified=True)
+    return Finding(verified=True, mismatch=0.0)
 
 
 def _judged_without_versions(query: Query, match: Match, verifier: Verifier, relations: Relations) -> Finding:

@@ -1,4 +1,4 @@
-"""The second condition of a copy: no other take of the scene explains the sample nearly as well. See `compare_with_rivals`.
+"""The last condition of a copy: no other take of the scene explains the sample nearly as well. See `compare_with_rivals`.
 
 A *rival* is another training item that the search found for the sample, or another moment of the source video.
 """
@@ -11,6 +11,7 @@ from typing import NamedTuple
 
 from .._align.in_space import overlay
 from .._align.keypoints import MIN_INLIERS
+from .._align.mismatch import is_close
 from ..errors import ClipError, VidmemError
 from .agreement import Agreement, is_same_footage
 from .changes import CONCLUSIVE_CHANGE_SCORE
@@ -26,6 +27,8 @@ MIN_RIVAL_EVIDENCE_RATIO = 0.7
 """A rival could be the source, too, if it has this fraction of the source's evidence."""
 MAX_DISTANCE_RATIO = 1 / 3
 """Distance of a copy from its source, as a fraction of that from such a rival (after Carlini et al. 2023, 2301.13188)."""
+MAX_RIVAL_MISMATCH_RATIO = 0.5
+"""A close copy of a tiny image also beats a rival if it has less than this fraction of the rival's mismatch."""
 MIN_TAKE_SCORE = 0.5
 """GSSCD below which a training item is not tested for being another take of a moving or equal pair."""
 MAX_RIVAL_SCORE_GAP = 0.3
@@ -102,7 +105,7 @@ def compare_with_rivals(
                 duplicates.append(rival.name)
             if _is_idle_take(rival_pair, pair):
                 idle_takes += 1
-        elif rival.is_version or _is_closer(pair, rival_pair, MAX_DISTANCE_RATIO):
+        elif rival.is_version or _is_far_closer(pair, rival_pair):
             beaten += not rival.is_version
         else:
             return RivalComparison(has_close_take=True, close_take=rival.name)
@@ -157,6 +160,14 @@ def _could_be_source(rival: Rival, rival_pair: Pair, pair: Pair, agreement: Agre
     if rival_layout.agrees:
         return True  # with nearly all cells in place, the ratio would be a matter of a few cells
     return agreement.layout.out_of_place >= MAX_DISTANCE_RATIO * rival_layout.out_of_place
+
+
+def _is_far_closer(pair: Pair, rival_pair: Pair) -> bool:
+    """Whether the source beats a rival. Noise around a tiny subject adds to all distances, but hardly to a mismatch."""
+    if _is_closer(pair, rival_pair, MAX_DISTANCE_RATIO):
+        return True
+    is_tiny = pair.overlay.sample.is_tiny and not pair.are_videos
+    return is_tiny and is_close(pair.overlay) and pair.mismatch < MAX_RIVAL_MISMATCH_RATIO * rival_pair.mismatch
 
 
 def _is_closer(pair: Pair, rival_pair: Pair, ratio: float) -> bool:

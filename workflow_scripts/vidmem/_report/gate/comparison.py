@@ -21,7 +21,7 @@ from ..._compat.older_audits import (
 )
 from ..._compat.older_protocol import cells_for_other_prompts, is_released_model
 from ..._decide.answers import REPLAYS, difference_interval
-from ..._decide.evidence import Copies
+from ..._decide.copy_test import Copies
 from ..._metrics.registry import REGIONS
 from ..notes import Model
 from ..phrases import things
@@ -292,7 +292,7 @@ def _is_narrow(model: Model) -> bool:
 def _more_copies(now: Model, before: Model, margin: float, level: float) -> tuple[bool, str]:
     """Whether the rate of verified copies rose by more than a margin, by Fisher's exact test; and that in words."""
     counts = Copies(*(model["content"]["verified"][key] for model in (now, before) for key in ("n", "of")))
-    rates = counts.copies / max(1, counts.samples), counts.held_out_copies / max(1, counts.held_out)
+    rates = counts.copies / max(1, counts.samples), counts.real_copies / max(1, counts.real)
     told = f"most real items share a scene, so the rate of verified copies decides: {percent(rates[1])} -> {percent(rates[0])}"
     return rates[0] - rates[1] > margin and counts.p < 1 - level, told
 

@@ -1,0 +1,69 @@
+"""Whether verified copies decide the answer, where the verifier also passes some real items. See `Copies`."""
+
+from __future__ import annotations
+
+import math
+from typing import NamedTuple
+
+import pandas as pd
+import scipy
+
+from .._align.mismatch import MAX_CLOSE_MISMATCH
+
+COPY_SIGNIFICANCE_LEVEL = 0.01
+"""Where real items verify too, the samples must do so more often at this level of a one-sided exact test."""
+MAX_MISMATCH_RATIO = 2 / 3
+"""Otherwise one copy must have less than this fraction of the mismatch of every real item that verifies."""
+MAX_EXACT_MISMATCH = 0.05
+"""Mismatch below which two real items have the very same pixels, as in a shared intro."""
+
+
+class Copies(NamedTuple):
+    """The test for copies: `copies` of `samples` are verified, and so are `real_copies` of `real` items.
+
+    Attributes:
+        mismatch, real_mismatch: that of the closest copy, and least_real_mismatch. If one is NaN, the counts alone decide.
+    """
+
+    copies: int
+    samples: int
+    real_copies: int = 0
+    real: int = 0
+    mismatch: float = math.nan
+    real_mismatch: float = math.nan
+
+    @property
+    def p(self) -> float:
+        """Probability of so many copies among the samples or more, if they are like real items (Fisher's exact test)."""
+        if not self.copies or not self.real:
+            return 1.0
+        table = [[self.copies, self.samples - self.copies], [self.real_copies, self.real - self.real_copies]]
+        return float(scipy.stats.fisher_exact(table, alternative="greater").pvalue)
+
+    @property
+    def are_more_frequent(self) -> bool:
+        """Whether the samples verify significantly more often than real items."""
+        return self.p < COPY_SIGNIFICANCE_LEVEL
+
+    @property
+    def are_significant(self) -> bool:
+        """Whether there is a copy, and real items verify never, significantly less often, or clearly less closely."""
+        is_closer = self.mismatch < MAX_MISMATCH_RATIO * self.real_mismatch
+        return self.copies > 0 and (not self.real_copies or is_closer or self.are_more_frequent)
+
+    def bound(self, level: float) -> float:
+        """Upper end of the one-sided exact interval of the rate of verified copies, 0 to 1."""
+        if self.copies >= self.samples:
+            return 1.0
+        return float(scipy.special.betaincinv(self.copies + 1, self.samples - self.copies, level))
+
+
+def least_real_mismatch(mismatches: pd.Series) -> float:
+    """How closely different real items agree at best, by those that verify; NaN without any, or if one is not known.
+
+    A pair with the very same pixels shares footage. It counts as barely close, or it would excuse even an exact copy.
+
+    >>> least_real_mismatch(pd.Series([0.6, 0.3])), least_real_mismatch(pd.Series([0.6, 0.0]))
+    (0.3, 0.2)
+    """
+    return float(mismatches.mask(mismatches < MAX_EXACT_MISMATCH, MAX_CLOSE_MISMATCH).min(skipna=False))
