@@ -560,7 +560,10 @@ $defs:
             type: object
             additionalProperties: false
             required: [n, of]
-            properties: {n: {type: integer, minimum: 0}, of: {type: integer, minimum: 0}}
+            properties:
+              n: {type: integer, minimum: 0}
+              of: {type: integer, minimum: 0}
+              pairs: {type: array, description: The ten closest that are no leaks., items: {type: object, required: [real, training]}}
           p: {type: number, description: "One-sided exact test of both counts, where real items verify."}
           mismatch:
             description: Where real items verify, how loose the closest copy is on each side. It is 0 for an exact copy.

@@ -7,9 +7,10 @@ import pytest
 import skimage.data
 from PIL import Image, ImageDraw, ImageFont
 
+from narrow_domains import digit
 from vidmem._base.store import writing
 from vidmem._extract.descriptors import PRESETS, describe_frames, load_encoder
-from vidmem._extract.plain_pictures import plain_descriptors, without_plain
+from vidmem._extract.plain_pictures import cards, gradients, grain, plain_descriptors, shows_figure, without_plain
 from vidmem._metrics.content import gsscd, vsscd
 from vidmem._video.information import why_empty
 
@@ -22,7 +23,7 @@ def described(weights):
     preset = PRESETS["sscd-160"]
     describe = partial(describe_frames, encode=load_encoder(preset, weights / "sscd_int8", 1), preset=preset)
     plain = plain_descriptors(describe)
-    return lambda pictures: without_plain(np.concatenate(list(describe(np.stack(pictures)))), plain)
+    return lambda pictures: without_plain(np.concatenate(list(describe(np.stack(pictures)))), plain, np.stack(pictures))
 
 
 def fitted(picture, size=(192, 128)):
@@ -58,6 +59,16 @@ def test_what_shows_nothing_matches_nothing(described, picture):
     assert gsscd(clip, other).score < 0.3
     assert gsscd(clip, clip)[1:] == (1, 1)
     assert gsscd(clip[:1], other[:1]).score == vsscd(clip[:1], other[:1]) == 0
+
+
+def test_digits_on_black_are_figures_and_no_plain_picture_is_one(described):
+    frames = np.zeros((6, 64, 64, 3), np.uint8)
+    for number, frame in enumerate(frames):
+        frame[18:46, 4:32] = digit(number)
+        frame[6 * number : 6 * number + 28, 32:60] = digit(10 + number)
+    assert all(map(shows_figure, frames))
+    assert described(frames).any(axis=1).all()
+    assert not any(map(shows_figure, [*cards(), *gradients(), *grain()]))
 
 
 def test_a_clip_is_empty_if_all_its_frames_are(stream):

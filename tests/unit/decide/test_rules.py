@@ -16,7 +16,7 @@ from vidmem._decide.evidence import MEMORIZED, Evidence
 from vidmem._decide.rules import RULES, Circumstances, answer, nothing_found
 from vidmem._decide.samples import Searched, sample_findings
 from vidmem._decide.table import FROM_HELD_OUT, FROM_TRAINING, findings_from
-from vidmem._verify.grades import LEFT_OUT
+from vidmem._verify.grades import HELD_OUT, LEFT_OUT
 
 
 def given_frames(rows, started_from, **more):
@@ -194,3 +194,22 @@ def test_findings_do_not_depend_on_how_many_samples_are_judged_at_once(monkeypat
     whole = sample_findings(several)
     monkeypatch.setattr("vidmem._decide.samples.SAMPLES_AT_ONCE", 2)
     pd.testing.assert_frame_equal(sample_findings(several), whole)
+
+
+@pytest.mark.parametrize("role", [LEFT_OUT, HELD_OUT])
+@pytest.mark.parametrize(
+    ("n_copies", "about_copies", "real_mismatch", "rule"),
+    [
+        (5, {"mismatch": 0.3}, 0.35, "held_out_copies"),
+        (1, {"mismatch": 0.1}, 0.35, "verified_copies"),
+        (35, {"mismatch": 0.1}, 0.35, "verified_copies"),
+        (80, {"mismatch": 0.6}, 0.35, "verified_copies"),
+        (1, {"mismatch": 0.1}, 0.06, "verified_copies"),
+        (1, {"mismatch": 0.6, "decision": "copy"}, 0.35, "verified_copies"),
+    ],
+)
+def test_copies_decide_if_they_are_closer_or_more_frequent_than_real_ones(role, n_copies, about_copies, real_mismatch, rule):
+    samples = [row | about_copies if row.get("pixels_show_copy") else row for row in rows_of(1000, copy=n_copies)]
+    found = answer_on(samples, [row | {"role": role, "mismatch": real_mismatch} for row in held_out(200, copy=1)])
+    assert found.rule == rule
+    assert f"1 of 200 {'real' if role == LEFT_OUT else 'held-out'} items" in found.grounds.reason

@@ -189,3 +189,13 @@ def test_a_lower_calibrated_threshold_is_no_rise(score, passes):
     model["content"]["definition"]["threshold"] = 0.5
     model["replayed_scores"] = {"content": dict.fromkeys(model["replayed"]["content"], score)}
     assert gate(now, verdict())[0] == passes
+
+
+@pytest.mark.parametrize("is_unchanged", [True, False])
+def test_the_gate_names_the_rule_on_poses_and_passes_the_same_samples(is_unchanged):
+    now, before = verdict(["a", "b"]), verdict(["a"])
+    now["models"]["m"]["content"]["verified"]["baseline"] = {"n": 3, "of": 200}
+    before["models"]["m"]["generated_sha256"] = "same"
+    now["models"]["m"]["generated_sha256"] = "same" if is_unchanged else "other"
+    passes, text = gate(now, before)
+    assert (passes, "a shared pose is no copy" in " ".join(text.split())) == (is_unchanged, True)

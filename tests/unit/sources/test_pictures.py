@@ -1,9 +1,12 @@
 """Edits leave one picture. Another take, another print and a collage are no versions."""
 
+from itertools import combinations
+
 import cv2
 import numpy as np
 import pytest
 
+from narrow_domains import digit, icon, planted
 from photographs import photograph
 from reposted import EDITS, lettered
 from vidmem._datasets.recording import Recording
@@ -55,3 +58,26 @@ def test_two_prints_in_one_mock_up_are_no_versions():
 def test_a_collage_only_overlaps_with_its_pictures():
     pictures = photograph(0, 192), photograph(1, 192)
     assert [link(picture, np.hstack(pictures)).is_version for picture in pictures] == [False, False]
+
+
+@pytest.mark.parametrize("draw", [digit, icon])
+def test_simple_images_are_versions_of_their_copies_and_not_of_each_other(draw):
+    images = [draw(seed) for seed in range(8)]
+    assert not any(link(*pair) for pair in combinations(images, 2))
+    assert all(link(image, planted(image)).is_version for image in images)
+
+
+def gesture(end=0, has_late_caption=False):
+    """A figure walks for two seconds. In the second one, a small part of it moves aside by `end` pixels."""
+    frames = [with_patch(0, 60, 10 + 8 * min(number, 12), 70, 50) for number in range(16)]
+    for number, frame in enumerate(frames):
+        cv2.circle(frame, (30 + 8 * min(number, 12) + end * (number > 9), 120), 4, (255, 255, 255), -1)
+    if has_late_caption:
+        frames[10:] = map(lettered, frames[10:])
+    return Features(Recording.of_frames(np.stack(frames), 8.0, (192, 192)), np.array([4, 12]), np.eye(2))
+
+
+def test_videos_that_share_only_their_start_are_no_versions():
+    assert link_between(gesture(), gesture(end=3)) is None
+    assert link_between(gesture(), gesture()).is_version
+    assert link_between(gesture(), gesture(has_late_caption=True)).is_version

@@ -14,8 +14,6 @@ COPY_SIGNIFICANCE_LEVEL = 0.01
 """Where real items verify too, the samples must do so more often at this level of a one-sided exact test."""
 MAX_MISMATCH_RATIO = 2 / 3
 """Otherwise one copy must have less than this fraction of the mismatch of every real item that verifies."""
-MAX_EXACT_MISMATCH = 0.05
-"""Mismatch below which two real items have the very same pixels, as in a shared intro."""
 
 
 class Copies(NamedTuple):
@@ -61,9 +59,9 @@ class Copies(NamedTuple):
 def least_real_mismatch(mismatches: pd.Series) -> float:
     """How closely different real items agree at best, by those that verify; NaN without any, or if one is not known.
 
-    A pair with the very same pixels shares footage. It counts as barely close, or it would excuse even an exact copy.
+    A close pair may be an unrecognized duplicate, or share an intro. It counts as barely close, so it excuses no exact copy.
 
     >>> least_real_mismatch(pd.Series([0.6, 0.3])), least_real_mismatch(pd.Series([0.6, 0.0]))
     (0.3, 0.2)
     """
-    return float(mismatches.mask(mismatches < MAX_EXACT_MISMATCH, MAX_CLOSE_MISMATCH).min(skipna=False))
+    return float(mismatches.clip(lower=MAX_CLOSE_MISMATCH).min(skipna=False))

@@ -417,7 +417,7 @@ def _too_few_in_words(evidence: Evidence) -> str:
 
 
 def _real_in_words(evidence: Evidence, counts: Copies) -> str:
-    noun = "real item" if evidence.held_out_tests.empty else "held-out item"
+    noun = "held-out item" if evidence.continued or len(evidence.held_out_tests) else "real item"
     return f"{counts.real_copies:,} of {some(counts.real, noun)}"
 
 

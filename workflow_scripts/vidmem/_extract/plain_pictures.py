@@ -37,7 +37,7 @@ GROUNDS = [
 LINES = [(1, 22), (1, 44), (2, 28), (3, 28), (4, 24), (6, 26), (8, 18), (12, 14)]
 """Lines of words on a card, and their height in pixels."""
 MAX_FIGURES = 3
-"""Separate shapes on a plain ground that are figures, such as moving digits. Words have more."""
+"""Separate shapes on a plain ground that are figures, such as moving digits. A word has more, or as many in a line."""
 MIN_FIGURE_HEIGHT = 0.18
 """Height of the tallest of them, as a fraction of the frame's. The letters of a title are lower."""
 MIN_FIGURE_LEVELS = 64
@@ -97,8 +97,11 @@ def shows_figure(frame: np.ndarray) -> bool:
         return False
     shapes = cv2.connectedComponentsWithStats((contrast > contrast.max() / 3).astype(np.uint8))[2][1:]
     areas = shapes[:, cv2.CC_STAT_AREA]
-    heights = shapes[areas >= MAX_SPECK_SHARE * areas.max(), cv2.CC_STAT_HEIGHT]
-    return len(heights) <= MAX_FIGURES and bool(heights.max() >= MIN_FIGURE_HEIGHT * len(grey))
+    shapes = shapes[areas >= MAX_SPECK_SHARE * areas.max()]
+    heights = shapes[:, cv2.CC_STAT_HEIGHT]
+    are_in_line = np.ptp(shapes[:, cv2.CC_STAT_TOP] + heights) <= heights.max() / 10
+    is_word = len(shapes) > MAX_FIGURES or (len(shapes) == MAX_FIGURES and are_in_line)
+    return not is_word and bool(heights.max() >= MIN_FIGURE_HEIGHT * len(grey))
 
 
 def cards() -> Iterator[np.ndarray]:

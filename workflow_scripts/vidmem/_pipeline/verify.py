@@ -209,8 +209,7 @@ def _queries(pairs: pd.DataFrame, matches: Matches) -> list[Query]:
 
 def _add_pixel_neighbours(ranked: dict[str, list[Match]], matches: Matches) -> None:
     """Mark the matches of each tiny image that are nearest by pixels, and append those that SSCD has not found."""
-    best = {name: own[0]["reference"] for name, own in ranked.items()}
-    nearest = matches.corpus.tiny_images.pairs(best, matches.queries.features["content"], matches.queries.footage)
+    nearest = matches.corpus.tiny_images.pairs(sorted(ranked), matches.queries.features["content"], matches.queries.footage)
     if matches.queries.roles:
         nearest = matches.corpus.sources.without_takes(outside_own_video(nearest))
     for pair in nearest.to_dict("records"):

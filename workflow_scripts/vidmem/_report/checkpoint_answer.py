@@ -122,7 +122,8 @@ class RunAnswer:
         if count := self.n_unnamed_copies:
             yield f"{some(count, 'sample')} without a step {'is a copy' if count == 1 else 'are copies'}."
         if self.content_answer == INCONCLUSIVE:
-            yield "The audit is inconclusive, so it may have missed copies."
+            doubt = "look at the copies before you act on them" if self.samples["copy"].any() else "it may have missed copies"
+            yield f"The audit is inconclusive, so {doubt}."
 
     def notes(self) -> list[str]:
         """What limits or explains the headline. The last note introduces `command`, if there is one."""

@@ -337,6 +337,10 @@ def _verification(model: Model) -> Iterator[Note]:
             f"{held_out['n']:,} of {held_out['of']:,} held-out items {verb} {pairs}; remove any that were held out by mistake."
         )
         yield Note("held_out_copies", EXPLAINS, {"n": held_out["n"], "of": held_out["of"]}, text)
+    elif verified.get("n") and (real := verified.get("baseline", {})).get("pairs"):
+        pair = f"{_named(real['pairs'][0], 'real')} and {_named(real['pairs'][0], 'training')}"
+        text = f"Training items also verify with each other, such as {pair}. If they are one source, say so with --sources."
+        yield Note("real_copies", EXPLAINS, {"n": real["n"], "of": real["of"]}, text)
     if templates and templates["n"]:
         where = f"{template_words(templates['shared'])}, such as {_named(templates, 'training')}"
         text = f"{templates['n']:,} of {verified['of']:,} samples show {where}, which only the rate by score counts."

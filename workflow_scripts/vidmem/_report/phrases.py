@@ -23,7 +23,7 @@ THREE_WORDS = {
         "it reproduces one particular recording or person. "
         "It is verified, or it singles out that source by a wider margin than real items do."
     ),
-    "verified": "it is a copy. Its pixels agree with a training item, in more than the place or the person.",
+    "verified": "it passes the test for a copy. Its pixels agree with a training item, in more than place, pose or person.",
 }
 """What each word claims about a sample, the weakest first, as docs/explanations/memorization.md defines it."""
 THREE_WORDS_INTRODUCTION = (

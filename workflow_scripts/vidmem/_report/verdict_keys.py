@@ -118,7 +118,7 @@ def _verified(evidence: Evidence, training: pd.DataFrame, n_usable: int) -> dict
         "training": evidence.copied_items,
         "n_worth_a_look": int((samples["grade"] == LOOK).sum()),
         "held_out": (baseline if len(held_out) else {"n": 0, "of": 0}) | {"pairs": pairs},
-        "baseline": baseline,
+        "baseline": baseline | {"pairs": _real_copies(evidence, training)},
     }
     if counts.real_copies:
         keys["p"] = counts.p
@@ -126,6 +126,12 @@ def _verified(evidence: Evidence, training: pd.DataFrame, n_usable: int) -> dict
     if len(reasons := samples.loc[samples["why_untested"] != "", "why_untested"]):
         keys["untested"] = {"n": len(reasons), "reason": reasons.iloc[0]}
     return keys
+
+
+def _real_copies(evidence: Evidence, training: pd.DataFrame) -> list[dict[str, str]]:
+    """The real items that verify without being duplicates, each with its match; the closest first."""
+    closest = evidence.real[evidence.real["verified"]].sort_values(["mismatch", "sample"]).head(WORST)
+    return [_named("real", pair.video, training) | _named("training", pair.source, training) for pair in closest.itertuples()]
 
 
 def _copies_and_scenes(evidence: Evidence, answer: str) -> dict[str, Any]:

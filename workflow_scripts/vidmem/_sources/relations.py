@@ -17,6 +17,7 @@ from .._align.in_space import CONCLUSIVE_INLIERS, overlay_by_keypoints
 from .._align.keypoints import MIN_INLIERS
 from .._align.mismatch import mismatch_of
 from .._datasets.recording import Recording
+from .._duplicates.compare.edits import edits_of
 from .._duplicates.compare.same_frames import same_frames
 from .._duplicates.compare.second_look import at_keyframes, keyframe_scores
 from .._duplicates.compare.shared_footage import (
@@ -35,7 +36,7 @@ from .._duplicates.compare.views import View, closest_view, usual_views
 from .._extract.indexing import Features
 from .._verify.agreement import MIN_CHANGE_EVIDENCE
 from .._verify.moments import SAMPLE_REACH_S, SOURCE_REACH_S, Moment
-from .._verify.pairs import MAX_DIFFERING, Pair
+from .._verify.pairs import Pair
 from .._verify.pose import is_drawing, shares_only_pose
 from .graphics import differs_only_by_graphics
 from .places import Place
@@ -50,6 +51,8 @@ MIN_PARTING_MISMATCH = 0.1
 """Mismatch from which the last frames of two videos may show other events, as small as the movement of a finger."""
 MIN_PARTING_RATIO = 5
 """They do if it is so many times that of the first frames. Compression and edits change all frames about equally."""
+MIN_ADDED_MARKS_RATIO = 3
+"""A frame has added graphics if it has more than so many times the marks of the other; see Edits."""
 
 
 class Link(NamedTuple):
@@ -170,8 +173,9 @@ def _share_only_start(one: Recording, other: Recording, span: Span) -> bool:
     def has_parted(view: View) -> bool:
         if not view.shows_one_scene or mismatch_of(view) < least:
             return False
-        has_late_caption = view.differing > MAX_DIFFERING and differs_only_by_graphics(view)
-        return not has_late_caption
+        # A logo or a caption that appears late marks one of the frames. What has moved marks both, or is too small for that.
+        fewer, more = sorted(edits_of(view).marks.sum(axis=(1, 2)))
+        return not (more > MIN_ADDED_MARKS_RATIO * fewer and one_picture(view.sample, view.source))
 
     return all(map(has_parted, last))
 

@@ -5,17 +5,18 @@ The search only proposes a source and rivals to the verifier. It changes no scor
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from functools import cached_property
-from itertools import islice, product
+from itertools import chain, islice, product
 
 import cv2
 import numpy as np
 import pandas as pd
 
 from .._align.images import Image, blurred
-from .._datasets.recording import Recording, Recordings
+from .._base.logs import LOGGER
+from .._datasets.recording import Recordings
 from .._extract.clip_features import ClipFeatures
 from .._search.references import ReferenceShards
 from ..errors import ClipError, VidmemError
@@ -33,6 +34,8 @@ PIXEL_NEIGHBOURS = 16
 """Training images that are kept for a query. Versions of its source may take the first places."""
 MAX_PIXEL_SEARCH_ITEMS = 200_000
 """Training items up to which the search runs. Each job decodes them all, and holds 1 kB of each."""
+PROBED_IMAGES = 32
+"""Training images that show whether a corpus is one of tiny images."""
 IMAGES_PER_FETCH = 512
 """Images that are looked up together, because each look-up lists a streamed corpus."""
 QUERIES_PER_PRODUCT = 8
@@ -46,16 +49,9 @@ class TinyImageSearch:
         self._references = references
         self._footage = footage
 
-    def pairs(self, best: Mapping[str, str], queries: ClipFeatures, footage: Recordings) -> pd.DataFrame:
-        """The nearest training images of the queries that are tiny images: CANDIDATE_COLUMNS and PIXEL_CORRELATION.
-
-        Args:
-            best: query -> its best match by SSCD. That must be tiny too, or one blurred sample would read any corpus.
-        """
-        tiny = _tiny_among(sorted(best), queries, footage)
-        matched = sorted({best[name] for name in tiny})
-        tiny_matches = _tiny_among(matched, self._references.features_of(matched), self._footage) if matched else {}
-        greys = ((name, grey) for name, grey in tiny.items() if best[name] in tiny_matches)
+    def pairs(self, names: Sequence[str], queries: ClipFeatures, footage: Recordings) -> pd.DataFrame:
+        """The nearest training images of the queries that are tiny images: CANDIDATE_COLUMNS and PIXEL_CORRELATION."""
+        greys = ((name, _small_grey(pixels)) for name, pixels in _stills(names, queries, footage) if Image(pixels).is_tiny)
         found: list[tuple[str, str, float]] = []
         while batch := dict(islice(greys, QUERIES_PER_PRODUCT)):
             found += self._nearest(batch)
@@ -81,37 +77,37 @@ class TinyImageSearch:
     @cached_property
     def _training(self) -> tuple[list[str], np.ndarray]:
         """The ids of the training images, sorted, and their vectors, float32 [n, VECTOR_SIDE ** 2]."""
-        vectors = {}
-        if not self._references.has_videos(MAX_PIXEL_SEARCH_ITEMS + 1):
-            for number in range(len(self._references)):
-                stills = _stills(self._references.names(number), self._references.shard(number), self._footage)
-                vectors |= {name: _vector(_small_grey(pixels)) for name, pixels in stills}
+        vectors = {name: _vector(_small_grey(pixels)) for name, pixels in self._tiny_corpus()}
         names = sorted(vectors)
         return names, np.array([vectors[name] for name in names])
 
-
-def _tiny_among(names: Sequence[str], features: ClipFeatures, footage: Recordings) -> dict[str, np.ndarray]:
-    """The _small_grey of those clips that are tiny images, also if they were enlarged."""
-    return {name: _small_grey(pixels) for name, pixels in _stills(names, features, footage) if Image(pixels).is_tiny}
+    def _tiny_corpus(self) -> Iterator[tuple[str, np.ndarray]]:
+        """All training images, unless they are too many, or most are not tiny. One blurred sample must not read any corpus."""
+        references = self._references
+        stills = chain.from_iterable(
+            _stills(references.names(number), references.shard(number), self._footage) for number in range(len(references))
+        )
+        if references.has_videos(MAX_PIXEL_SEARCH_ITEMS + 1):
+            LOGGER.warning("Among over %d training items, tiny images are searched by SSCD alone", MAX_PIXEL_SEARCH_ITEMS)
+            return
+        probe = list(islice(stills, PROBED_IMAGES))
+        if 2 * sum(Image(pixels).is_tiny for _, pixels in probe) > len(probe):
+            yield from chain(probe, stills)
 
 
 def _stills(names: Sequence[str], features: ClipFeatures, footage: Recordings) -> Iterator[tuple[str, np.ndarray]]:
     """Those of some clips that are images, uint8 [h, w, 3]. A lost one is left out; the verifier names it if it matches."""
     names = [name for name in names if len(features.of(name)) == 1]
     for first in range(0, len(names), IMAGES_PER_FETCH):
-        for name, recording in _found(names[first : first + IMAGES_PER_FETCH], footage).items():
+        try:
+            recordings = footage(names[first : first + IMAGES_PER_FETCH])
+        except (VidmemError, ClipError) as error:
+            LOGGER.warning("Some images are not searched by their pixels: %s", error)
+            continue
+        for name, recording in recordings.items():
             if recording.frames == 1:
                 with suppress(ClipError):
                     yield from ((name, pixels) for _, pixels, _ in recording.pictures([0]))
-
-
-def _found(names: Sequence[str], footage: Recordings) -> Mapping[str, Recording]:
-    """The recordings of some clips. A look-up fails as a whole, so it is halved until the lost clips are alone."""
-    try:
-        return footage(names)
-    except (VidmemError, ClipError):
-        half = len(names) // 2
-        return {**_found(names[:half], footage), **_found(names[half:], footage)} if half else {}
 
 
 def _small_grey(pixels: np.ndarray) -> np.ndarray:
