@@ -15,7 +15,7 @@ MIN_PIXEL_AGREEMENT = 0.8
 MIN_REDRAWN_SCORE = 0.5
 """GSSCD that a copy needs if only its layout agrees. Any two portraits have one layout, and comparing it runs the network."""
 MAX_SOFT_MISMATCH = 0.15
-"""Mismatch below which two tiny images agree, whatever their correlation. Two handwritten ones come down to 0.16."""
+"""Mismatch below which two tiny images agree, whatever their correlation. Two different digits come down to 0.16."""
 
 
 class Agreement(NamedTuple):
