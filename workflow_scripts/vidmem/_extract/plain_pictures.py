@@ -81,7 +81,7 @@ def without_plain(descriptors: np.ndarray, plain: np.ndarray, frames: np.ndarray
     Args:
         descriptors: float [n, d], unit norm.
         plain: of plain_descriptors, float [m, d].
-        frames: uint8 [n, h, w, 3]. Those that show a figure keep their descriptors.
+        frames: uint8 [n, h, w, 3]. A frame that shows a figure keeps its descriptor.
     """
     shows = (descriptors.astype(np.float32) @ plain.T).max(axis=1) < PLAIN
     if frames is not None:

@@ -60,6 +60,12 @@ def test_the_answer_says_what_matches_and_where():
     )
 
 
+def test_the_headline_says_that_an_unverified_match_may_only_look_alike():
+    rows = found(match("0-0001", "a", 0.9, "content"), role="training")
+    assert "may only look alike" in headline("x", rows.assign(verified=False))
+    assert "and is a verified copy;" in headline("x", rows.assign(verified=True))
+
+
 def test_the_headline_weighs_training_and_generated_clips():
     def told(*found_in):
         return headline("x", pd.concat([found(match("0-0001", "a", score, "content"), role=role) for role, score in found_in]))

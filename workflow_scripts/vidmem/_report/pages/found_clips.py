@@ -157,7 +157,11 @@ def headline(name: str, found: pd.DataFrame) -> str:
     made = "generated samples match it" if "generated" in hits else "no generated sample matches it"
     apart = " It matches a held-out item." if "held out" in hits else ""
     yes = "Found" if "training" in hits else "Not found in the training data"
-    return f"{yes}: {name}, or a part of it, {verb}{', and is a verified copy' * bool(verified)}; {made}.{apart}"
+    if verified:
+        verb += ", and is a verified copy"
+    elif "training" in hits and "verified" in found:
+        verb += ", but does not verify as a copy, so it may only look alike"
+    return f"{yes}: {name}, or a part of it, {verb}; {made}.{apart}"
 
 
 def counted(number: int, word: str) -> str:
