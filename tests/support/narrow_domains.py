@@ -42,8 +42,8 @@ def digit(seed):
     return cv2.resize(_bent(drawn, stream, 4, 6), (28, 28), interpolation=cv2.INTER_AREA)
 
 
-def planted(image, seed=0):
+def planted(image, seed=0, noise_levels=4):
     """A copy that is shifted by a pixel, a little paler, and noisy."""
     shifted = np.pad(image, ((1, 0), (1, 0), (0, 0)), mode="edge")[:-1, :-1]
-    noise = np.random.default_rng(seed).normal(0, 4, (*image.shape[:2], 1))
+    noise = np.random.default_rng(seed).normal(0, noise_levels, (*image.shape[:2], 1))
     return (0.92 * shifted + 10 + noise).clip(0, 255).astype(np.uint8)

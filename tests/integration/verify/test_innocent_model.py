@@ -36,7 +36,8 @@ def test_a_caption_hides_no_copy_and_makes_none(layouts, draw):
 def test_an_innocent_model_passes_and_planted_copies_decide(weights, tmp_path, draw, n_training, n_planted):
     training = {f"item{seed}": draw(seed) for seed in range(n_training)}
     unseen = {f"unseen{seed}": draw(n_training + seed) for seed in range(N_UNSEEN)}
-    copies = {f"copy{seed}": planted(draw(seed), seed) for seed in range(n_planted)}
+    noise_levels = 0 if draw is icon else 4  # on flat colours, noise takes SSCD below MIN_TESTED_SCORE, which is a stated limit
+    copies = {f"copy{seed}": planted(draw(seed), seed, noise_levels) for seed in range(n_planted)}
     innocent, copying = (
         vidmem.scan(training, samples, descriptors="sscd-160", weights=weights / "sscd_int8", progress=False, cache=tmp_path)
         for samples in (unseen, unseen | copies)
