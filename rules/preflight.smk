@@ -6,6 +6,8 @@ Makes: a page on the terminal, and its content as JSON. The rules have no output
 
 import sys
 
+from vidmem._config.first_look import is_of_folders
+
 
 rule preflight:
     log:
@@ -50,5 +52,6 @@ rule estimate:
         snakefile=invocation.snakefile,
         config=config,
         destination=f"{audit.root}/estimate.json",
+        of_folders=any(map(is_of_folders, invocation.configfiles())),
     script:
         "../workflow_scripts/estimate.py"

@@ -39,7 +39,13 @@ def configurations(words: Sequence[str]) -> list[Path]:
     return [path for path in map(Path, named or ["config.yaml"]) if path.is_file()]
 
 
+COPY_FOR_FOLDERS = ".vidmem-folders.json"
+"""Ending of a temporary copy of the configuration of folders. A dry run of it must have the same targets."""
+
+
 def is_of_folders(configuration: Path | str) -> bool:
     """Whether the command `vidmem` has written this file for the user's folders."""
     file = Path(configuration)
+    if file.name.endswith(COPY_FOR_FOLDERS):
+        return True
     return file.name in ("audit.yaml", "duplicates.yaml") and file.parent.parent.name == "results"

@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from ..._config.audit import Audit
-from ..._config.first_look import BRIEF
+from ..._config.first_look import BRIEF, COPY_FOR_FOLDERS
 from ..._config.schema import Config
 from ..._config.sharding import MINIATURE, SHARDING, sharding_of, without_sharding
 from ...errors import VidmemError
@@ -23,7 +23,7 @@ _JOB = re.compile(r"^(?:local)?rule (\w+):\n((?:    .*\n)+)", re.MULTILINE)
 _FIELD = re.compile(r"^    (output|wildcards): (.*)$", re.MULTILINE)
 
 
-def plan_jobs(python: str, snakefile: str, config: Config) -> tuple[dict[str, int], dict[str, int]]:
+def plan_jobs(python: str, snakefile: str, config: Config, of_folders: bool = False) -> tuple[dict[str, int], dict[str, int]]:
     """The jobs of each rule in the whole audit, and those that are still to do. See count_jobs for arguments and errors.
 
     Snakemake takes a minute to plan ten thousand jobs. So it plans the same audit with the fewest shards, and each job of
@@ -32,7 +32,7 @@ def plan_jobs(python: str, snakefile: str, config: Config) -> tuple[dict[str, in
     model = CostModel(Audit(config))
     has_begun = any(Path(model.audit.root).glob("data/*"))
     options = ["--forceall", "--rerun-triggers", "mtime", "--quiet", "host"]
-    printed = _dry_run(python, snakefile, config, options, json.dumps(_fewest_shards(config)))
+    printed = _dry_run(python, snakefile, config, options, of_folders, json.dumps(_fewest_shards(config)))
     planned = _JOB.findall(printed + "\n")
     if not planned:
         raise VidmemError("the jobs of a dry run", printed[-800:] or "nothing", "snakemake --dry-run")
@@ -45,7 +45,7 @@ def plan_jobs(python: str, snakefile: str, config: Config) -> tuple[dict[str, in
             jobs[rule] += len(pieces)
             is_done = "output" in fields and all(map(os.path.exists, fields["output"]))
             to_do[rule] += 0 if is_done else len(pieces)
-    return dict(jobs), count_jobs(python, snakefile, config) if has_begun else dict(to_do)
+    return dict(jobs), count_jobs(python, snakefile, config, of_folders=of_folders) if has_begun else dict(to_do)
 
 
 def _fewest_shards(config: Config) -> Config:
@@ -67,7 +67,7 @@ def own_name(rule: str) -> str:
     return max((name for name in cost_table()["rules"] if f"_{rule}".endswith(f"_{name}")), key=len, default=rule)
 
 
-def count_jobs(python: str, snakefile: str, config: Config, *arguments: str) -> dict[str, int]:
+def count_jobs(python: str, snakefile: str, config: Config, *arguments: str, of_folders: bool = False) -> dict[str, int]:
     """Number of jobs of each rule for the default target, from a dry run.
 
     Args:
@@ -75,21 +75,24 @@ def count_jobs(python: str, snakefile: str, config: Config, *arguments: str) -> 
         snakefile: path of the workflow's Snakefile.
         config: configuration of the audit.
         arguments: further arguments of Snakemake. For example, --forceall counts all jobs instead of only those that are due.
+        of_folders: whether the command wrote the configuration for folders, whose audit leaves out the paper's tables.
 
     Raises:
         VidmemError: the dry run fails. The error quotes the end of what it printed.
     """
-    printed = _dry_run(python, snakefile, config, arguments)
+    printed = _dry_run(python, snakefile, config, arguments, of_folders)
     jobs = parse_job_stats(printed)
     if not jobs and "Nothing to be done" not in printed:
         raise VidmemError("a table of jobs", printed[-800:] or "nothing", "snakemake --dry-run", "take quiet off the profile")
     return jobs
 
 
-def _dry_run(python: str, snakefile: str, config: Config, arguments: Sequence[str], miniature: str = "") -> str:
+def _dry_run(
+    python: str, snakefile: str, config: Config, arguments: Sequence[str], of_folders: bool, miniature: str = ""
+) -> str:
     """What a dry run prints. `miniature` is the value of the variable MINIATURE."""
     # In the working folder, because paths of a configuration are relative to its file.
-    file = Path(f".dry-run-{uuid.uuid4().hex}.json")
+    file = Path(f".dry-run-{uuid.uuid4().hex}{COPY_FOR_FOLDERS if of_folders else '.json'}")
     file.write_text(json.dumps(without_sharding(config)), encoding="utf-8")
     try:
         command = [python, "-m", "snakemake", "--dry-run", "--nolock", "--snakefile", snakefile, "--cores", "1"]
