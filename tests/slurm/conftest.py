@@ -13,6 +13,15 @@ from slurm_cluster import Cluster, why_not
 
 @pytest.fixture(scope="session")
 def cluster() -> Iterator[Cluster]:
+    yield from running_cluster(has_accounting=True)
+
+
+@pytest.fixture
+def cluster_without_accounting() -> Iterator[Cluster]:
+    yield from running_cluster(has_accounting=False)
+
+
+def running_cluster(has_accounting: bool) -> Iterator[Cluster]:
     reason = why_not()
     if reason:
         pytest.skip(f"no Slurm: {reason}")
@@ -21,7 +30,7 @@ def cluster() -> Iterator[Cluster]:
         folder = Path(name)
         folder.chmod(0o755)
         try:
-            started = Cluster(folder)
+            started = Cluster(folder, has_accounting)
         except PermissionError as error:  # a container may make no devices
             pytest.skip(f"no Slurm: {error}")
         try:

@@ -9,13 +9,14 @@ import time
 import pytest
 
 from slurm_cluster import wait_for
+from slurm_runs import fill_in_profile
 from vidmem._cli.termination import WAITING
 
 pytestmark = pytest.mark.slow
 
 COMMAND = (
     sys.executable, "-m", "vidmem", "tests/config/smoke.yaml", "--workflow-profile", "profiles/slurm",
-    "--slurm-status-command", "squeue", "--config", "shards=2",
+    "--config", "shards=2",
 )  # fmt: skip
 """With the executor's own 40 s between status checks."""
 READ = [f"results/smoke/data/corpus-tiny/{shard}.clips.parquet" for shard in range(2)]
@@ -27,6 +28,7 @@ READ = [f"results/smoke/data/corpus-tiny/{shard}.clips.parquet" for shard in ran
 ])  # fmt: skip
 def test_jobs_are_cancelled_and_the_lock_is_released(cluster, project, send, signals, patches):
     folder = project()
+    fill_in_profile(cluster, folder)
     earlier = {job["id"] for job in cluster.jobs()}
     environment = os.environ | cluster.environment | {"PYTHONPATH": str(folder / "workflow_scripts"), "VIDMEM_PATCHES": patches}
     options = ["--slurm-array-jobs", "none"] if patches == "off" else []

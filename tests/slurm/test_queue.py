@@ -1,6 +1,7 @@
 """The queue of a real Slurm: jobs side by side, hundreds of jobs, a dead controller, and a held job."""
 
 import shutil
+from collections import Counter
 from pathlib import Path
 
 import pytest
@@ -13,9 +14,13 @@ pytestmark = pytest.mark.slow
 
 MANY = """
 import os
-from vidmem._workflow.snakemake_internals.patches.slurm_arrays import submit_parts
+from types import SimpleNamespace
+from vidmem._workflow import slurm_states
+from vidmem._workflow.hooks.executors import patch_slurm
+from vidmem._workflow.snakemake_internals.patching import Patches
 
-submit_parts()
+patch_slurm(SimpleNamespace(invocation=SimpleNamespace(executor="slurm"), patches=Patches(workflow)))
+slurm_states.LOST_AFTER_S = 10
 os.environ["PYTHONPATH"] += f":{os.getcwd()}/in-jobs"
 
 rule all:
@@ -26,12 +31,14 @@ rule read_corpus:
     shell: "false"
 """
 IN_JOBS = """
-import os, shlex, sys
+import os, shlex, sys, time
 from vidmem._workflow.snakemake_internals.patches.slurm_tasks import own_command
 
 command = own_command(sys.argv, os.environ)
 words = shlex.split(command) if command else sys.argv
 number = words[words.index("--target-jobs") + 1].removeprefix("read_corpus:number=")
+while os.path.exists("pause"):
+    time.sleep(0.2)
 open(f"{number}.txt", "x").close()
 """
 """What runs in these jobs in place of Snakemake, which takes seconds to start. The jobs of an audit have the real one."""
@@ -64,20 +71,49 @@ def test_models_run_side_by_side_and_no_gpu_is_used_twice(cluster, project):
     assert all("_" in number for number in sharded)  # tasks of arrays
 
 
-@pytest.mark.parametrize(("count", "options"), [(300, ()), (100, ("--jobs", "40"))])
-def test_all_ready_jobs_of_a_rule_end(cluster, root, tmp_path, count, options):
-    """More than Snakemake hands over in a second, than fit into one array, or than may run at once."""
-    shutil.copytree(root / "profiles/slurm", tmp_path / "profiles/slurm")
-    (tmp_path / "Snakefile").write_text(MANY)
-    (tmp_path / "in-jobs").mkdir()
-    (tmp_path / "in-jobs/snakemake.py").write_text(IN_JOBS)
-    run = Run(cluster, tmp_path, *options, "--config", f"count={count}", PYTHONPATH=str(root / "workflow_scripts"))
-    assert run.wait() == 0, run.text()[-6000:]
-    wait_for(lambda: not {"RUNNING", "COMPLETING"} & {job["state"] for job in run.jobs()}, "the end of the last job at Slurm")
+def start_many(cluster, root, folder, count, *options):
+    (folder / "Snakefile").write_text(MANY)
+    (folder / "in-jobs").mkdir()
+    (folder / "in-jobs/snakemake.py").write_text(IN_JOBS)
+    return Run(cluster, folder, *options, "--config", f"count={count}", PYTHONPATH=str(root / "workflow_scripts"))
+
+
+@pytest.mark.parametrize(("count", "limit", "options"), [(300, -1, ()), (100, -1, ("--jobs", "40")), (200, 100, ())])
+def test_all_ready_jobs_of_a_rule_end(cluster, root, tmp_path, count, limit, options):
+    """More than Snakemake hands over in a second, than fit into one array, than may run at once, or than the QOS takes."""
+    with cluster.submit_limit(limit):
+        run = start_many(cluster, root, tmp_path, count, *options)
+        assert run.wait() == 0, run.text()[-6000:]
     jobs = run.jobs()
     assert [job["state"] for job in jobs] == ["COMPLETED"] * count
     # At least 40 are ready at once. With a limit, a job may become ready alone: then it is no task of an array.
     assert sum("_" in job["id"] for job in jobs) >= 40
+    assert "Trying to restart" not in run.text()
+    assert run.text().count("QOSMaxSubmitJobPerUserLimit") == (limit > 0)
+
+
+def test_a_task_is_tried_again_only_if_slurm_will_not_run_it(cluster, root, tmp_path):
+    """Each task fills the node. One is preempted, one runs out of time, one is cancelled while it waits, and one requeued."""
+    (tmp_path / "pause").touch()
+    run = start_many(cluster, root, tmp_path, 5, "--set-threads", "read_corpus=8")
+
+    def states():
+        return Counter(job["state"] for job in run.jobs())
+
+    array = run.wait_for_job("read_corpus")["id"].partition("_")[0]
+    cluster.ask("scancel", f"{array}_4")
+    cluster.ask("sbatch", "--partition=urgent", "--cpus-per-task=8", "--mem=10", "--output=/dev/null", "--wrap=true")
+    wait_for(lambda: states()["PREEMPTED"], "a preemption", 120)
+    cluster.ask("scontrol", "update", f"JobId={run.wait_for_job('read_corpus')['id']}", "EndTime=now+2")
+    wait_for(lambda: states()["TIMEOUT"], "the time limit", 180)
+    requeued = run.wait_for_job("read_corpus")["id"]
+    cluster.ask("scontrol", "requeue", requeued)
+    run.wait_for_job("read_corpus")
+    (tmp_path / "pause").unlink()
+    assert run.wait() == 0, run.text()[-6000:]
+    assert states()["COMPLETED"] == 5
+    assert run.text().count("Trying to restart") == 3
+    assert f"SLURM job {requeued} has ended" not in run.text()
 
 
 def without(smoke, folder: Path, model: str) -> str:

@@ -3,38 +3,73 @@
 import os
 import subprocess
 import sys
+from collections import Counter
 
 import pandas as pd
 import pytest
 
 from long_videos import seconds, write
-from slurm_runs import PROFILE, Run
+from slurm_cluster import JOB_HOOK
+from slurm_runs import PROFILE, Run, fill_in_profile
+from vidmem._workflow.sizing.table import costs_of
 from workflow_helpers import SMOKE, changed, exhibits
 
 pytestmark = pytest.mark.slow
 
 GPU_RULES = ("generate_clips", "probe_guidance", "mitigate_clips")
+CLUSTER_THREADS = [f"{rule}={costs_of(rule).threads[0]}" for rule in (*GPU_RULES, "search_content", "search_motion")]
+"""For the local run. With other threads, sums round differently."""
+SHARDED = (*SMOKE, "--config", "shards=4", "sample_shards=1")
+SUBMIT_LIMIT = 3
+UNEQUAL_SHARDS = r"""
+[[ $* =~ --target-jobs\ \'?([^\ \']+) ]] && job=${BASH_REMATCH[1]}
+echo "$job" >>started.txt
+exec 9>"running-$job"
+flock --nonblock 9 || echo "$job" >>twice-at-once.txt
+if [[ $job == read_corpus:* ]]; then
+    mkdir slow-shard 2>/dev/null && sleep 40
+    mkdir failed-shard 2>/dev/null && exit 1
+fi
+"""
+"""The first shard that starts is slow, and the second fails meanwhile."""
 
 
 @pytest.fixture(scope="module")
 def audited(cluster, project):
-    """The whole smoke audit through Slurm, during which one of its GPU jobs was cancelled."""
+    """The whole smoke audit through Slurm, with fewer places in the queue than shards. One job fails, and one is cancelled."""
     folder = project()
-    run = Run(cluster, folder, *SMOKE)
-    victim = run.wait_for_job("generate_clips")
-    cluster.ask("scancel", victim["id"])
-    assert run.wait() == 0, run.text()[-6000:]
-    return folder, victim, run.jobs()
+    (folder / JOB_HOOK).write_text(UNEQUAL_SHARDS)
+    with cluster.submit_limit(SUBMIT_LIMIT):
+        run = Run(cluster, folder, *SHARDED)
+        victim = run.wait_for_job("generate_clips")
+        cluster.ask("scancel", victim["id"])
+        assert run.wait() == 0, run.text()[-6000:]
+    return folder, victim, run.jobs(), run.text()
 
 
-def test_the_audit_has_the_same_bytes_as_on_a_laptop(audited, smoke):
-    here, there = exhibits(smoke[0], "smoke"), exhibits(audited[0], "smoke")
+def test_the_audit_has_the_same_bytes_as_on_a_laptop(audited, project, run):
+    local = project()
+    run(local, "--cores", "4", "--set-threads", *CLUSTER_THREADS, *SHARDED)
+    here, there = exhibits(local, "smoke"), exhibits(audited[0], "smoke")
     assert here.keys() == there.keys()
     assert [name for name in here if here[name] != there[name]] == []
 
 
+def test_only_the_failed_and_the_cancelled_job_run_again_and_none_is_left(audited):
+    folder, _, jobs, printed = audited
+    started = set((folder / "started.txt").read_text().split())
+    assert Counter(job["state"] for job in jobs) == {"COMPLETED": len(started), "FAILED": 1, "CANCELLED": 1}
+    assert not (folder / "twice-at-once.txt").exists()
+    assert printed.count("Trying to restart") == 2
+    assert printed.count("QOSMaxSubmitJobPerUserLimit") == 1
+
+
+def test_accounting_gives_a_report_on_efficiency(audited):
+    assert len(pd.concat(map(pd.read_csv, audited[0].glob("results/efficiency/*.csv")))) >= len(audited[2]) / 2
+
+
 def test_a_cancelled_job_is_tried_again_with_more_memory(audited):
-    _, victim, jobs = audited
+    _, victim, jobs, _ = audited
     assert [job["state"] for job in jobs if job["id"] == victim["id"]] == ["CANCELLED"]
     finished = [job["memory"] for job in jobs if job["state"] == "COMPLETED" and job["what"].startswith("rule_generate_clips")]
     assert len(finished) == 2
@@ -45,7 +80,7 @@ def test_jobs_ask_for_the_gpus_of_their_rule(audited):
     finished = [job for job in audited[2] if job["state"] == "COMPLETED"]
     on_gpus = [job for job in finished if job["what"].startswith(tuple(f"rule_{rule}" for rule in GPU_RULES))]
     assert len(on_gpus) == 4
-    assert {job["gpus"] for job in on_gpus} == {"gres:gpu:1"}
+    assert {job["gpus"] for job in on_gpus} == {"gres:gpu:a100:1"}
     assert {job["gpus"] for job in finished if job not in on_gpus} == {"N/A"}
 
 
@@ -54,17 +89,17 @@ def test_a_second_run_makes_what_is_missing_and_nothing_else(audited, cluster):
     folder, before = audited[0], exhibits(audited[0], "smoke")
     target = "results/smoke/tables/table2_memorization.csv"
     (folder / target).unlink()
-    again = Run(cluster, folder, target, *SMOKE)
+    again = Run(cluster, folder, target, *SHARDED)
     assert again.wait() == 0, again.text()[-6000:]
     (made,) = again.jobs()
     assert made["what"].startswith("rule_show_memorization"), again.text()[-6000:]
     assert exhibits(folder, "smoke") == before
 
 
-def test_the_shards_of_a_corpus_are_read_as_one_array(cluster, project, run):
+def test_without_accounting_the_shards_of_a_corpus_are_read_as_one_array(cluster_without_accounting, project, run):
     folder, targets = project(), [f"results/smoke/data/corpus-tiny/{shard}.clips.parquet" for shard in range(2)]
     arguments = changed(folder, "shards", 2)
-    on_slurm = Run(cluster, folder, *targets, *arguments)
+    on_slurm = Run(cluster_without_accounting, folder, *targets, *arguments)
     assert on_slurm.wait() == 0, on_slurm.text()[-6000:]
     assert [("_" in job["id"], job["what"].startswith("rule_read_corpus")) for job in on_slurm.jobs()] == [(True, True)] * 2
     statuses = {status for target in targets for status in pd.read_parquet(folder / target)["status"]}
@@ -88,6 +123,7 @@ def test_duplicates_are_found_across_shards_as_on_one_machine(cluster, project):
     folder, quick = project(), ["--config", "shards=2", "descriptors={preset: sscd-distilled-160}"]
     for name, span in {"early": ("one", 0, 4), "late": ("one", 2, 6), "whole": ("two", 0, 3), "cut": ("two", 0.5, 2.5)}.items():
         write(folder / f"clips/{name}.mp4", seconds(*span))
+    fill_in_profile(cluster, folder)
     environment = os.environ | cluster.environment | {"PYTHONPATH": str(folder / "workflow_scripts")}
     for name, how in (("local", ["--cores", "2"]), ("slurm", PROFILE)):
         command = [sys.executable, "-m", "vidmem", "split", "clips", "--out", name, "--name", name, *how, *quick]

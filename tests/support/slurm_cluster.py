@@ -1,7 +1,7 @@
-"""A real Slurm on this machine: munged, slurmctld and slurmd in one temporary folder, with four pretended GPUs.
+"""A real Slurm on this machine, in one temporary folder, with four pretended GPUs and, as clusters have it, with accounting.
 
-Without systemd, on free ports, for this session only; ended by their process numbers. No cgroups: limits of CPUs and memory
-are bookkeeping. No accounting: sacct knows nothing, so the status of jobs is asked of squeue.
+The daemons listen on free ports of the loopback address, and are ended by their process numbers.
+There are no cgroups, so limits of CPUs and memory are bookkeeping.
 """
 
 from __future__ import annotations
@@ -12,10 +12,11 @@ import socket
 import stat
 import subprocess
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from pathlib import Path
 
-PROGRAMS = ("munged", "slurmctld", "slurmd", "sinfo", "squeue", "scontrol", "scancel", "sbatch", "srun")
+PROGRAMS = ("munged", "mariadbd", "slurmdbd", "slurmctld", "slurmd", "sbatch")
 COLUMNS = {
     "id": "JobArrayID",
     "state": "State",
@@ -25,6 +26,8 @@ COLUMNS = {
     "run": "Name",
 }
 GPUS = 4
+JOB_HOOK = "before-srun.sh"
+"""A test may put this script into its working folder. Each job runs it before its work."""
 CONF = """
 ClusterName=vidmem
 SlurmctldHost={host}(127.0.0.1)
@@ -51,29 +54,60 @@ SchedulerParameters=sched_min_interval=200000
 SelectTypeParameters=CR_CPU_Memory
 SlurmdParameters=config_overrides
 JobCompType=jobcomp/none
-AccountingStorageType=accounting_storage/none
 ReturnToService=2
 MinJobAge=86400
 MessageTimeout=5
 KillWait=2
 GresTypes=gpu
-NodeName=n1 NodeHostname={host} NodeAddr=127.0.0.1 Port={node} CPUs=8 RealMemory=200000 Gres=gpu:{gpus}
-PartitionName=debug Nodes=n1 Default=YES MaxTime=2880 State=UP
+NodeName=n1 NodeHostname={host} NodeAddr=127.0.0.1 Port={node} CPUs=8 RealMemory=200000 Gres=gpu:a100:{gpus}
+PartitionName=debug Nodes=n1 Default=YES MaxTime=2880 State=UP PreemptMode=CANCEL
+PartitionName=gpu Nodes=n1 MaxTime=2880 State=UP PreemptMode=REQUEUE
+PartitionName=urgent Nodes=n1 PriorityTier=2 State=UP PreemptMode=OFF
+PreemptType=preempt/partition_prio
+PreemptMode=CANCEL
+"""
+ACCOUNT = "lab"
+ACCOUNTING = """
+AccountingStorageType=accounting_storage/slurmdbd
+AccountingStorageHost=127.0.0.1
+AccountingStoragePort={accounting}
+AccountingStoragePass={folder}/munge.socket
+AccountingStorageEnforce=limits,qos
+JobAcctGatherType=jobacct_gather/linux
+"""
+DBD_CONF = """
+AuthType=auth/munge
+AuthInfo=socket={folder}/munge.socket
+DbdHost=localhost
+DbdAddr=127.0.0.1
+DbdPort={accounting}
+CommunicationParameters=NoInAddrAny
+SlurmUser=root
+PidFile={folder}/slurmdbd.pid
+LogFile={folder}/slurmdbd.log
+StorageType=accounting_storage/mysql
+StorageHost=127.0.0.1
+StoragePort={database}
+StorageUser=slurm
+StoragePass={password}
 """
 
 
 class Cluster:
-    """The three daemons and what a user at the login node does."""
+    """The daemons and what a user at the login node does."""
 
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: Path, has_accounting: bool = True) -> None:
         self.folder = folder
+        self.has_accounting = has_accounting
+        self.ports = dict(zip(("controller", "node", "accounting", "database"), free_ports(4)))
         self.daemons: dict[str, subprocess.Popen] = {}
         for name in ("state", "spool", "bin"):
             (folder / name).mkdir()
         self._configure()
         # The executor hides SLURM_CONF from its inner srun; a site has /etc/slurm/slurm.conf instead.
         wrapper = folder / "bin/srun"
-        wrapper.write_text(f'#!/bin/sh\nSLURM_CONF={folder}/slurm.conf exec {shutil.which("srun")} "$@"\n')
+        hook = f"[ -e {JOB_HOOK} ] && . ./{JOB_HOOK}"
+        wrapper.write_text(f'#!/bin/bash\n{hook}\nSLURM_CONF={folder}/slurm.conf exec {shutil.which("srun")} "$@"\n')
         wrapper.chmod(0o755)
         self.environment = {
             "SLURM_CONF": str(folder / "slurm.conf"),
@@ -82,13 +116,12 @@ class Cluster:
         }
 
     def _configure(self) -> None:
-        ports = free_ports(2)
-        values = {"host": socket.gethostname(), "folder": self.folder, "gpus": GPUS}
-        (self.folder / "slurm.conf").write_text(CONF.format(controller=ports[0], node=ports[1], **values))
+        values = {"host": socket.gethostname(), "folder": self.folder, "gpus": GPUS, **self.ports}
+        (self.folder / "slurm.conf").write_text((CONF + ACCOUNTING * self.has_accounting).format(**values))
         # Character devices: for plain files slurmd sets no CUDA_VISIBLE_DEVICES.
         for number in range(GPUS):
             os.mknod(self.folder / f"gpu{number}", 0o666 | stat.S_IFCHR, os.makedev(1, 3))
-        (self.folder / "gres.conf").write_text(f"NodeName=n1 Name=gpu File={self.folder}/gpu[0-{GPUS - 1}]\n")
+        (self.folder / "gres.conf").write_text(f"NodeName=n1 Name=gpu Type=a100 File={self.folder}/gpu[0-{GPUS - 1}]\n")
         key = self.folder / "munge.key"
         key.write_bytes(os.urandom(128))
         key.chmod(0o600)
@@ -103,9 +136,40 @@ class Cluster:
         parts = {"key-file": "key", "socket": "socket", "pid-file": "pid", "log-file": "log", "seed-file": "seed"}
         self.start("munged", "--foreground", *(f"--{option}={self.folder}/munge.{name}" for option, name in parts.items()))
         wait_for(lambda: (self.folder / "munge.socket").exists(), "munged")
+        if self.has_accounting:
+            self._start_accounting()
         self.start("slurmctld", "-D", "-c")
         self.start("slurmd", "-D", "-N", "n1")
         self.wait_until_ready()
+
+    def _start_accounting(self) -> None:
+        password = os.urandom(16).hex()
+        private = {
+            "slurmdbd.conf": DBD_CONF.format(folder=self.folder, password=password, **self.ports),
+            "user.sql": f"GRANT ALL ON slurm_acct_db.* TO 'slurm'@'127.0.0.1' IDENTIFIED BY '{password}';\n",
+        }
+        for name, text in private.items():
+            (self.folder / name).touch(0o600)
+            (self.folder / name).write_text(text)
+        database = ("--no-defaults", f"--datadir={self.folder}/database", "--user=root", "--skip-name-resolve")
+        subprocess.run(["mariadb-install-db", *database, "--skip-test-db"], check=True, capture_output=True)
+        address = ("--bind-address=127.0.0.1", f"--port={self.ports['database']}", f"--socket={self.folder}/database.socket")
+        self.start("mariadbd", *database, *address, f"--init-file={self.folder}/user.sql", "--innodb-flush-log-at-trx-commit=0")
+        wait_for(lambda: "ready for connections" in (self.folder / "mariadbd.out").read_text(), "MariaDB", 120)
+        self.start("slurmdbd", "-D")
+        wait_for(lambda: "normal" in self.ask("sacctmgr", "show", "qos"), "slurmdbd", 120)
+        for entity in (("cluster", "vidmem"), ("account", ACCOUNT), ("user", "root", f"account={ACCOUNT}")):
+            self.ask("sacctmgr", "--immediate", "add", *entity)
+
+    @contextmanager
+    def submit_limit(self, jobs: int) -> Iterator[None]:
+        """The QOS lets a user have so many jobs in the queue."""
+        change = ("sacctmgr", "--immediate", "modify", "qos", "normal", "set")
+        self.ask(*change, f"MaxSubmitJobsPerUser={jobs}")
+        try:
+            yield
+        finally:
+            self.ask(*change, "MaxSubmitJobsPerUser=-1")
 
     def wait_until_ready(self) -> None:
         wait_for(lambda: self.ask("sinfo", "-h", "-o", "%t") in ("idle", "mix", "alloc"), f"slurm; logs in {self.folder}")
@@ -147,7 +211,6 @@ class Cluster:
     def _end_daemons(self) -> None:
         for daemon in reversed(self.daemons.values()):
             daemon.terminate()
-        for daemon in self.daemons.values():
             try:
                 daemon.wait(10)
             except subprocess.TimeoutExpired:
@@ -159,7 +222,7 @@ def why_not() -> str:
     """Why there can be no Slurm here; '' where there can."""
     missing = [name for name in PROGRAMS if not shutil.which(name)]
     if missing:
-        return f"no {', '.join(missing)}: apt-get install slurmctld slurmd slurm-client munge"
+        return f"no {', '.join(missing)}: apt-get install slurmctld slurmd slurm-client munge slurmdbd mariadb-server"
     return "" if os.geteuid() == 0 else "slurmd must be started by root"
 
 

@@ -1,22 +1,29 @@
 """Runs of Snakemake on the Slurm of slurm_cluster.py."""
 
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
 
-from slurm_cluster import wait_for
+from slurm_cluster import ACCOUNT, wait_for
 
-# Without accounting squeue must be asked; a test does not wait 40 s before it looks; and a job has as many threads as in the
-# smoke audit on two cores: sums in another order round differently.
-THREADS = dict.fromkeys(("describe_frames", "compute_flow", "mitigate_clips"), 2) | dict.fromkeys(
-    ("search_content", "search_motion", "train_index", "generate_clips", "probe_guidance"), 1
-)
-PROFILE = (
-    "--workflow-profile", "profiles/slurm", "--set-threads", *(f"{rule}={threads}" for rule, threads in THREADS.items()),
-    "--slurm-status-command", "squeue", "--slurm-init-seconds-before-status-checks", "2", "--slurm-status-attempts", "3",
-    "--max-status-checks-per-second", "1", "--latency-wait", "5",
-)  # fmt: skip
+SHIPPED = Path(__file__).parents[2] / "profiles/slurm/profile.yaml"
+PROFILE = ("--workflow-profile", "profiles/slurm", "--slurm-init-seconds-before-status-checks", "2", "--latency-wait", "5")
+"""Only waiting times may differ from the shipped profile. Any other option here would hide what users get."""
+
+
+def fill_in_profile(cluster, folder: Path) -> None:
+    """Write the shipped profile into a folder, with the lines marked "yours" filled in."""
+    yours = {"slurm_partition": "debug", "slurm_gpu_partition": "gpu", "slurm_gpu_model": "a100"}
+    if cluster.has_accounting:
+        yours["slurm_account"] = ACCOUNT
+    text = SHIPPED.read_text()
+    for key, value in yours.items():
+        text, count = re.subn(rf"# {key}: .*# yours.*", f"{key}: {value}", text)
+        assert count == 1, key
+    (folder / "profiles/slurm").mkdir(parents=True, exist_ok=True)
+    (folder / "profiles/slurm/profile.yaml").write_text(text)
 
 
 class Run:
@@ -24,6 +31,7 @@ class Run:
 
     def __init__(self, cluster, folder: Path, *arguments: str, **environment: str) -> None:
         self.cluster = cluster
+        fill_in_profile(cluster, folder)
         self.log = folder / "run.log"
         with open(self.log, "w") as log:
             self.process = subprocess.Popen(

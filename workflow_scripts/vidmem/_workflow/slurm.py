@@ -6,15 +6,38 @@ thread ends the run in the first case and names the job in the second.
 
 from __future__ import annotations
 
+import os
 import subprocess
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 
 from ..errors import VidmemError
 
 CANCEL = "scancel"
 PING = ("scontrol", "ping")
 HELD = ("squeue", "--me", "--noheader", "--states=PENDING", "--format=%i|%r|%k")
+
+
+def ask_slurm(command: Sequence[str], timeout_s: float = 60, expected: str = "an answer of Slurm", hint: str = "") -> str:
+    """What a command of Slurm prints. Raises VidmemError, with `expected` and `hint`, if it fails or takes too long."""
+    # A user's defaults, such as SQUEUE_PARTITION, would hide jobs. Without SLURM_BITSTR_LEN, long ranges of tasks are cut off.
+    environment = {name: value for name, value in os.environ.items() if not name.startswith(("SQUEUE_", "SCANCEL_"))}
+    environment["SLURM_BITSTR_LEN"] = "0"
+    try:
+        return subprocess.run(
+            command, env=environment, capture_output=True, text=True, errors="replace", timeout=timeout_s, check=True
+        ).stdout
+    except (subprocess.SubprocessError, OSError) as error:
+        heard = error.stderr.strip() if isinstance(error, subprocess.CalledProcessError) else ""
+        raise VidmemError(expected, heard or str(error), command[0], hint) from error
+
+
+def has_no_jobs() -> bool:
+    """Whether the controller answers that the user has no job that waits or runs."""
+    try:
+        return not ask_slurm(["squeue", "--me", "--all", "--noheader", "--format=%i"]).strip()
+    except VidmemError:
+        return False
 
 
 def ping_controller(timeout_s: float = 60) -> str:
@@ -35,8 +58,8 @@ def held_jobs(timeout_s: float = 60) -> dict[str, str]:
     The waiting tasks of an array count as one job with a number such as `8_[2-5]`, which scontrol understands.
     """
     try:
-        heard = subprocess.run(HELD, capture_output=True, text=True, errors="replace", timeout=timeout_s).stdout
-    except (subprocess.TimeoutExpired, OSError):
+        heard = ask_slurm(HELD, timeout_s)
+    except VidmemError:
         return {}  # ping_controller asks whether the controller answers
     jobs = [line.split("|", 2) for line in heard.splitlines() if line.count("|") >= 2]
     return {
@@ -57,12 +80,7 @@ def cancel_jobs_named(name: str, all_clusters: bool = False, timeout_s: float = 
     command = [CANCEL, f"--name={name}"]
     if all_clusters:
         command.append("--clusters=all")
-    try:
-        subprocess.run(command, capture_output=True, text=True, errors="replace", timeout=timeout_s, check=True)
-    except (subprocess.SubprocessError, OSError) as error:
-        heard = error.stderr.strip() if isinstance(error, subprocess.CalledProcessError) else ""
-        hint = f"before you start again, run {' '.join(command)}"
-        raise VidmemError("that Slurm cancels the jobs of this run", heard or str(error), CANCEL, hint) from None
+    ask_slurm(command, timeout_s, "that Slurm cancels the jobs of this run", f"before you start again, run {' '.join(command)}")
 
 
 def watch_controller(
