@@ -110,7 +110,7 @@ rule compute_flow:
     conda:
         FLOW_ENVIRONMENT
     # Whole videos: the corpus and the samples at once.
-    threads: threads_of(FLOW_RULE, share_of_cores(windows_or_whole(1, 2) * config["shards"]))
+    threads: threads_of(FLOW_RULE, share_of_cores(windows_or_whole(1, 2) * config["shards"], gpus=len(audit.flow_weights)))
     resources:
         **resources_of(FLOW_RULE),
     params:

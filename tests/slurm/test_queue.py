@@ -14,12 +14,12 @@ pytestmark = pytest.mark.slow
 
 MANY = """
 import os
-from types import SimpleNamespace
 from vidmem._workflow import slurm_states
-from vidmem._workflow.hooks.executors import patch_slurm
-from vidmem._workflow.snakemake_internals.patching import Patches
+from vidmem._workflow.snakemake_internals.patches import slurm_arrays, slurm_limits, slurm_status
 
-patch_slurm(SimpleNamespace(invocation=SimpleNamespace(executor="slurm"), patches=Patches(workflow)))
+slurm_arrays.submit_parts()
+slurm_limits.wait_for_room.change(workflow)
+slurm_status.follow_job_states.change(workflow)
 slurm_states.LOST_AFTER_S = 10
 os.environ["PYTHONPATH"] += f":{os.getcwd()}/in-jobs"
 

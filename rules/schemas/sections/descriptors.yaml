@@ -6,4 +6,4 @@ properties:
   preset:
     $ref: "#/$defs/descriptor"
     default: sscd-288
-  batch: {expert: true, type: integer, minimum: 1, maximum: 4096, default: 32, description: Most frames per batch. A network in torch takes no more than fit into 512 MiB.}
+  batch: {expert: true, type: integer, minimum: 1, maximum: 4096, default: 32, description: Most frames per batch. A batch that does not fit into a GPU is halved. On a CPU it takes at most 512 MiB.}

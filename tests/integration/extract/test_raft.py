@@ -21,6 +21,12 @@ flows = clip_flows(np.random.default_rng(0).integers(0, 255, (3, 64, 64, 3), dty
 assert flows.shape == (2, 2, 64, 64) and np.isfinite(flows.astype(float)).all(), flows.shape
 repeated = np.random.default_rng(0).integers(0, 255, (1, 64, 64, 3), dtype=np.uint8).repeat(2, axis=0)
 assert not clip_flows(repeated, load_estimator("raft-small", weights), 128, 64).any()
+from fake_cuda import FakeCuda
+frames = np.random.default_rng(1).integers(0, 255, (10, 64, 64, 3), dtype=np.uint8)
+single = clip_flows(frames, load_estimator("raft-small", weights), 128, 64)
+with FakeCuda():
+    batched = clip_flows(frames, load_estimator("raft-small", weights, "cuda"), 128, 64)
+np.testing.assert_allclose(batched, single, rtol=0.001, atol=0.001)  # one step of float16
 import torchvision
 assert torchvision.extension._has_ops() == bool(torch.version.cuda)
 print("RAFT ran")
@@ -38,7 +44,7 @@ def test_raft_contract_with_random_weights(tmp_path, root):
     fitting = f"torchvision==0.{int(minor) + 15}.{patch}"
     install = [sys.executable, "-m", "pip", "install", "-q", "--no-deps", "--target", str(folder), fitting]
     subprocess.run(install, check=True, capture_output=True)
-    environment = {**os.environ, "PYTHONPATH": str(folder)}
+    environment = {**os.environ, "PYTHONPATH": os.pathsep.join([str(folder), str(root / "tests/support")])}
     command = [sys.executable, "-c", RAFT, str(root / "workflow_scripts"), str(tmp_path / "raft.pth")]
     result = subprocess.run(command, capture_output=True, text=True, env=environment)
     assert "RAFT ran" in result.stdout, result.stderr[-2000:]

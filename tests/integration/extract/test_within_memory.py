@@ -13,7 +13,7 @@ from torch.utils._python_dispatch import TorchDispatchMode
 from vidmem._base.machine.cuda import MIN_FREE_BYTES
 from vidmem._base.machine.faults import MachineError
 from vidmem._extract.onnx_network import OnnxNetwork
-from vidmem._extract.within_memory import ACTIVATION_BYTES, ACTIVATION_BYTES_PER_PIXEL, halving, in_turns
+from vidmem._extract.within_memory import ACTIVATION_BYTES, ACTIVATION_BYTES_PER_PIXEL, halving, images_on_cpu, in_turns
 
 pytestmark = pytest.mark.usefixtures("no_pauses")
 IMAGES = np.arange(40, dtype=np.uint8).reshape(40, 1, 1, 1)
@@ -30,7 +30,7 @@ def test_all_threads_together_have_one_small_batch_in_the_network():
         running.pop()
         return images[:, 0, 0]
 
-    encode = in_turns(network, 288)
+    encode = in_turns(halving(network, images_on_cpu(288)))
     with ThreadPoolExecutor(16) as pool:
         assert all(np.array_equal(found, IMAGES[:, 0, 0]) for found in pool.map(encode, [IMAGES] * 16))
     assert max(seen) == 16
@@ -67,6 +67,21 @@ def test_a_batch_is_halved_until_it_fits():
         return images[:, 0, 0]
 
     assert np.array_equal(halving(network)(IMAGES), IMAGES[:, 0, 0])
+
+
+def test_a_halved_batch_is_remembered_for_a_while():
+    sizes = []
+
+    def network(images):
+        sizes.append(len(images))
+        if len(sizes) == 1:
+            raise torch.OutOfMemoryError("CUDA out of memory")
+        return images[:, 0, 0]
+
+    encode = halving(network)
+    for _ in range(33):
+        encode(IMAGES)
+    assert sizes == [40, *[20] * 64, 40]
 
 
 @pytest.mark.parametrize(

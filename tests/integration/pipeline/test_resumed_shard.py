@@ -26,6 +26,7 @@ class Pixels:
 
     computed_by = "pixels"
     batch = 4
+    is_on_gpu = False
 
     def __call__(self, frames, size=None):
         return np.array([np.resize(frame, 512) for frame in frames], np.float16).reshape(-1, 512)

@@ -23,7 +23,7 @@ from .._base.telemetry import import_onnxruntime
 from .._config.audit import sscd_weights
 from .._weights.loading import naming_bad_weights, replacement_hint
 from ..errors import VidmemError
-from .within_memory import halving, in_turns
+from .within_memory import halving, images_on_cpu, in_turns
 
 DIMENSION = 512
 IMAGENET_MEAN = np.array([0.485, 0.456, 0.406], np.float32)
@@ -109,9 +109,8 @@ def load_encoder(preset: Preset, weights: Path | str, threads: int = 1, device: 
     if preset.backend == "onnx":
         with naming_bad_weights(weights, "SSCD as an ONNX network", replacement_hint(preset.weights)):
             return halving(load_onnx(weights, threads, SMALL_IMAGES_PER_CALL if preset.resize <= MAX_SMALL_SIDE else 1))
-    if preset.backend == "integers":
-        return in_turns(_load_integers(weights, device), preset.crop)
-    return in_turns(_load_torchscript(weights, preset, device), preset.crop)
+    network = _load_integers(weights, device) if preset.backend == "integers" else _load_torchscript(weights, preset, device)
+    return in_turns(halving(network, images_on_cpu(preset.crop) if device == "cpu" else None))
 
 
 def load_onnx(weights: Path | str, threads: int, per_call: int = 1) -> Encoder:
@@ -165,12 +164,13 @@ def _load_torchscript(weights: Path | str, preset: Preset, device: str) -> Encod
     torch.empty(0, device=device)  # a missing device fails here, and is not blamed on the file
     with naming_bad_weights(weights, "SSCD as a TorchScript file", replacement_hint(preset.weights)):
         network = load(str(weights), map_location=device).eval()
-    mean, std = (IMAGENET_MEAN, IMAGENET_STD) if preset.normalisation == "imagenet" else (HALF, HALF)
+    moments = (IMAGENET_MEAN, IMAGENET_STD) if preset.normalisation == "imagenet" else (HALF, HALF)
+    mean, std = (torch.from_numpy(values).to(device) for values in moments)
 
     def encode(images: np.ndarray) -> np.ndarray:
-        scaled = (images.astype(np.float32) / 255 - mean) / std
         with torch.inference_mode():
-            return network(torch.from_numpy(scaled).permute(0, 3, 1, 2).to(device)).float().cpu().numpy()
+            scaled = (torch.from_numpy(np.require(images, requirements="CW")).to(device).float() / 255 - mean) / std
+            return network(scaled.permute(0, 3, 1, 2)).float().cpu().numpy()
 
     return encode
 

@@ -6,9 +6,10 @@ right. F[1] is vertical, positive downwards. When a field is resized, its vector
 
 from __future__ import annotations
 
+import math
 import sys
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from itertools import pairwise
 from pathlib import Path
@@ -19,9 +20,10 @@ import cv2
 import numpy as np
 
 from .._base.machine.faults import with_patience
-from .._base.machine.installed import install_command
+from .._base.machine.installed import add_package
 from .._weights.loading import load_state
 from ..errors import VidmemError
+from .within_memory import halving, in_turns
 
 if TYPE_CHECKING:
     import torch
@@ -31,6 +33,8 @@ Estimator = Callable[[np.ndarray, np.ndarray], np.ndarray]
 
 ESTIMATORS = ("dis", "raft-small", "raft-large")
 SMALLEST_SIDE = 128
+_PAIRS_ON_GPU = 32
+"""Most frame pairs in a call of RAFT. A call has over a thousand small operations, so one pair leaves a GPU idle."""
 _LIBRARIES: list[torch.library.Library] = []
 
 
@@ -51,7 +55,7 @@ def load_estimator(name: str, weights: Path | str | None = None, device: str = "
     if name in ESTIMATORS:
         if weights is None:
             raise VidmemError(f"weights for {name}", None, "flow.weights", "give the path of a torchvision state dict")
-        return _load_raft(name.replace("-", "_"), Path(weights), device)
+        return _Raft(name.replace("-", "_"), Path(weights), device)
     raise VidmemError(f"estimator one of {ESTIMATORS}", name, "flow.estimator")
 
 
@@ -78,22 +82,35 @@ def _load_dis() -> Estimator:
     return estimate
 
 
-def _load_raft(name: str, weights: Path, device: str) -> Estimator:
-    import torch
+class _Raft:
+    """An Estimator that also takes many pairs at once. Any number of threads may call it."""
 
-    network = raft_network(name)
-    load_state(network, weights, name)
-    network = network.to(device).eval()
+    def __init__(self, name: str, weights: Path, device: str) -> None:
+        import torch
 
-    def estimate(first: np.ndarray, second: np.ndarray) -> np.ndarray:
-        if np.array_equal(first, second):  # RAFT would give noise, which hides that the frame is repeated
-            return np.zeros((2, *first.shape[:2]), np.float32)
-        pair = [torch.from_numpy(np.array(frame)).permute(2, 0, 1)[None].float() for frame in (first, second)]
-        with torch.inference_mode():
-            flows = network(*[(image / 127.5 - 1).to(device) for image in pair])
-        return flows[-1][0].float().cpu().numpy()
+        network = raft_network(name)
+        load_state(network, weights, name)
+        network = network.to(device).eval()
 
-    return estimate
+        def estimate(pairs: np.ndarray) -> np.ndarray:
+            with torch.inference_mode():
+                scaled = torch.from_numpy(pairs).to(device).permute(1, 0, 4, 2, 3).contiguous().float() / 127.5 - 1
+                return network(scaled[0], scaled[1])[-1].float().cpu().numpy()
+
+        self._estimate = in_turns(halving(estimate, name="optical flow"))
+        self._batch = 1 if device == "cpu" else _PAIRS_ON_GPU
+
+    def __call__(self, first: np.ndarray, second: np.ndarray) -> np.ndarray:
+        return next(self.flows([first, second]))
+
+    def flows(self, frames: Sequence[np.ndarray]) -> Iterator[np.ndarray]:
+        """The flow from each frame to the next. That of a repeated frame is 0, where RAFT would give noise."""
+        pairs = list(pairwise(frames))
+        moving = [index for index, pair in enumerate(pairs) if not np.array_equal(*pair)]
+        batches = np.array_split(moving, math.ceil(len(moving) / self._batch)) if moving else []
+        estimated = (flow for batch in batches for flow in self._estimate(np.array([pairs[index] for index in batch])))
+        for index, (frame, _) in enumerate(pairs):
+            yield next(estimated) if index in moving else np.zeros((2, *frame.shape[:2]), np.float32)
 
 
 def raft_network(name: str) -> torch.nn.Module:
@@ -108,7 +125,7 @@ def raft_network(name: str) -> torch.nn.Module:
     try:
         optical_flow = _import_optical_flow()
     except (ImportError, RuntimeError) as error:
-        hint = f"{install_command('torchvision')}, in the version that fits torch"
+        hint = add_package("torchvision")
         raise VidmemError("torchvision", error, f"flow.estimator: {name}", hint) from error
     return getattr(optical_flow, name)(weights=None, progress=False)
 
@@ -174,7 +191,11 @@ def clip_flows(frames: np.ndarray, estimate: Estimator, side: int, grid: int) ->
     if side < SMALLEST_SIDE:
         raise VidmemError(f"side of at least {SMALLEST_SIDE} pixels", side, "flow.side")
     enlarged = [_enlarge(frame, side) for frame in frames]
-    flows = [resize_flow(with_patience(partial(estimate, a, b), "optical flow"), (grid, grid)) for a, b in pairwise(enlarged)]
+    if isinstance(estimate, _Raft):
+        fields = estimate.flows(enlarged)
+    else:
+        fields = (with_patience(partial(estimate, *pair), "optical flow") for pair in pairwise(enlarged))
+    flows = [resize_flow(field, (grid, grid)) for field in fields]
     return np.stack(flows).astype(np.float16) if flows else np.zeros((0, 2, grid, grid), np.float16)
 
 

@@ -38,12 +38,13 @@ from .._weights.pinned import weights_hash
 from ..errors import USABLE, ClipError
 from .clip_features import ClipFeatures
 from .descriptors import DIMENSION, describe_frames, load_encoder, memoised, preset_named, resized
+from .full_batches import Rest, in_full_batches, take_batches
 from .plain_pictures import plain_descriptors, shipped_descriptors, without_plain
 
 REASONS_OF_FIRST_WINDOW = ("information ", "every frame is", "frames are damaged")
 """Parts of reasons that hold for the first window of a video, and perhaps not for the rest."""
 KEYFRAMES_AT_ONCE = 16
-"""Keyframes in a batch of the network."""
+"""Keyframes that are held at their full size. On a CPU, they are a batch of the network."""
 THUMBNAILS_AT_ONCE = 64
 """Thumbnails in an entry of the cache."""
 _LOADING_NETWORK = threading.Lock()
@@ -73,6 +74,11 @@ class Describer:
         return self.computed_by, "cpu" if self._preset.backend == "onnx" else self._network[2]
 
     @property
+    def is_on_gpu(self) -> bool:
+        """Whether its network runs on a GPU, which only full batches keep busy."""
+        return self._preset.backend != "onnx" and self._network[2] != "cpu"
+
+    @property
     def layout_weights(self) -> Path | None:
         """Its weights, if the verifier can compare layouts by them.
 
@@ -100,16 +106,25 @@ class Describer:
         """Descriptors float16 [n, d] of frames uint8 [h, w, 3], which are first stretched to `size` if it is given."""
         if not frames:
             return np.zeros((0, DIMENSION), np.float16)
-        fitted = [fit_frames(frame[None], size, "stretch")[0] for frame in frames] if size else frames
+        fitted = _stretched(frames, size)
         if self._name.startswith(SMALL_PRESET):  # a look-up for each frame would add a quarter
-            return self._computed(fitted)
+            return self.of_inputs(self.inputs(fitted))
         entries = [Entry(array_hash(frame), self.key) for frame in fitted]
-        return np.stack(get_all(entries, lambda new: self._computed([fitted[index] for index in new])))
+        return np.stack(get_all(entries, lambda new: self.of_inputs(self.inputs([fitted[index] for index in new]))))
 
-    def _computed(self, frames: Sequence[np.ndarray]) -> np.ndarray:
+    def inputs(self, frames: Sequence[np.ndarray], size: tuple[int, int] | None = None) -> np.ndarray:
+        """The frames of a call at the size of the network, uint8 [n, S, S, 3]."""
+        return resized(_stretched(frames, size), self._preset)
+
+    def of_inputs(self, inputs: np.ndarray) -> np.ndarray:
+        """Their descriptors, without the cache."""
         with _LOADING_NETWORK:
             embed = self._embed
-        return embed(resized(frames, self._preset))
+        return embed(inputs)
+
+
+def _stretched(frames: Sequence[np.ndarray], size: tuple[int, int] | None) -> Sequence[np.ndarray]:
+    return [fit_frames(frame[None], size, "stretch")[0] for frame in frames] if size else frames
 
 
 @dataclass(frozen=True)
@@ -160,7 +175,7 @@ class Companion:
 
 def index_video(
     recording: Recording, describe: Describer, sample: bool, longest_s: float = LONGEST_VIDEO_S,
-    companion: Companion | None = None, threads: int = 1, every_frame: bool = False,
+    companion: Companion | None = None, threads: int = 1, every_frame: bool = False, rest: Rest | None = None,
 ) -> Features:  # fmt: skip
     """Decode a video once and embed its keyframes, unless the cache has them. The recording then knows its length.
 
@@ -168,6 +183,7 @@ def index_video(
         sample: whether it is looked up, and so gets at least four keyframes.
         threads: with more than one, the network runs while further frames are decoded.
         every_frame: whether all frames are keyframes.
+        rest: takes the last keyframes, which fill no batch. Their descriptors are 0 until in_full_batches has seen it.
 
     Raises:
         ClipError: it cannot be read, or has no frame that is whole.
@@ -189,14 +205,25 @@ def index_video(
 
         def described(batch: list[tuple[int, np.ndarray]]) -> tuple[list[int], np.ndarray]:
             parts = [cut_region(frame, indexed_part(frame, recording.size, recording.fit)) for _, frame in batch]
-            return [number for number, _ in batch], describe(parts, recording.size)
+            numbers = [number for number, _ in batch]
+            if rest is None:
+                return numbers, describe(parts, recording.size)
+            rest.inputs.extend(describe.inputs(parts, recording.size))
+            return numbers, take_batches(rest.inputs, describe.of_inputs, describe.batch)
 
         chosen = keyframes(undamaged(), 1 if every_frame else spacing(recording.fps, expected if sample else 0))
-        if not (batches := [*in_order(described, iter(lambda: [*islice(chosen, KEYFRAMES_AT_ONCE)], []), min(threads, 2))]):
+        groups = iter(lambda: [*islice(chosen, KEYFRAMES_AT_ONCE)], [])
+        if not (batches := [*(map(described, groups) if rest else in_order(described, groups, min(threads, 2)))]):
             raise ClipError("undecodable", f"{damaged} of {count} frames are damaged")
         return count, *map(np.concatenate, zip(*batches)), damaged, seconds
 
-    count, *found = Entry(recording.key, lambda: describe.key(), sample, longest_s, every_frame).get(compute)
+    entry = Entry(recording.key, lambda: describe.key(), sample, longest_s, every_frame)
+    value = entry.load() if rest else entry.get(compute)
+    if rest and value is None:
+        count, numbers, descriptors, *others = compute()
+        value = count, numbers, rest.appended_to(descriptors), *others
+        rest.when_described = partial(entry.save, value)
+    count, *found = value
     return Features(replace(recording, frames=count), *found)
 
 
@@ -232,7 +259,7 @@ def kept_thumbnails(recording: Recording, frames: range) -> list[Thumbnail] | No
 
 def indexed_rows(
     read: Iterable[tuple[dict | Callable[[], dict], Item, Wanted]], describe: Describer, sample: bool, longest_s: float,
-    companion: Callable[[], Companion] = Companion, threads: int = 1,
+    companion: Callable[[], Companion] = Companion, threads: int = 1, fills_batches: bool = False,
 ) -> Iterator[tuple[dict, Features | None]]:  # fmt: skip
     """Index listed videos, several at once; see index_video. Their rows gain 'recording' and 'seconds' in their provenance.
 
@@ -241,13 +268,15 @@ def indexed_rows(
     Args:
         read: row of the first window of each item, the item, and what is read of it. A function that reads the row shares
             its decoding with the rest of the video.
+        fills_batches: whether the keyframes of several videos share a batch of the network.
 
     Raises:
         VidmemError: our own code fails on several files; see InternalErrors.
     """
 
-    def indexed(listed: tuple[dict | Callable[[], dict], Item, Wanted]) -> tuple[Item, int, dict, Features | None]:
+    def indexed(listed: tuple[dict | Callable[[], dict], Item, Wanted]) -> tuple[tuple[Item, int, dict, Features | None], Rest]:
         (row, item, wanted), beside = listed, companion()
+        rest = Rest()
         with decoding_once():
             row = row() if callable(row) else row
             index = partial(
@@ -258,12 +287,15 @@ def indexed_rows(
                 companion=beside,
                 threads=threads,
                 every_frame=wanted.every_frame and is_stack(item.place.part),
+                rest=rest if fills_batches else None,
             )
             found, video = _indexed_row(row, item, wanted, sample, longest_s, index)
-        return item, row["count"], found, video and beside.added_to(video)
+        return (item, row["count"], found, video and beside.added_to(video)), rest if video else Rest()
 
     first, errors = 0, InternalErrors()
-    for item, count, row, video in in_order(indexed, read, threads):
+    decoded = in_order(indexed, read, threads)
+    finished = in_full_batches(decoded, describe.of_inputs, describe.batch) if fills_batches else (one for one, _ in decoded)
+    for item, count, row, video in finished:
         if not item.problem:  # else the reason is the user's text
             errors.see(str(item.place), [row["reason"]])
         yield row | {"first": first}, video

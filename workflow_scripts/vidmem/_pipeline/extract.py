@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import threading
 from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import astuple, replace
 from functools import cache, partial
@@ -27,6 +28,8 @@ from .records import Settings, Video
 
 FRAME_PAIRS_AT_ONCE = 32
 """Flow is estimated for so many frame pairs at once, so that a whole video need not fit into memory."""
+_LOADING_ESTIMATOR = threading.Lock()
+"""Without it, each thread would load a network of its own."""
 
 Extracted = Iterator[tuple[dict[str, Any], Features | None]]
 """Each video's row of the clip table, and its features; None where the row says why there are none."""
@@ -43,7 +46,8 @@ def extract(videos: Iterable[Video], settings: Settings, kinds: Collection[str] 
     """
     wants_content = "content" in kinds
     wants_flow = "motion" in kinds
-    threads = 1 if wants_flow and settings.flow.is_network else settings.threads  # RAFT starts its own threads
+    raft_fills_cores = wants_flow and settings.flow.is_network and settings.device == "cpu"
+    threads = 1 if raft_fills_cores else settings.threads
     companion: Callable[..., Companion] = partial(Companion, settings.shards)
     if wants_flow or (settings.flow_follows and not settings.flow.is_network):
         estimator = cache(partial(load_estimator, settings.flow.estimator, settings.flow_weights, settings.device))
@@ -74,7 +78,9 @@ def _of_files(
 ) -> Extracted:
     """The features of listed files, which are read whole."""
     listed = [(row, item, wanted) for row, (item, wanted), _ in videos]
-    found = indexed_rows(listed, settings.describe, is_sample, settings.longest_s, companion, threads)
+    found = indexed_rows(
+        listed, settings.describe, is_sample, settings.longest_s, companion, threads, settings.describe.is_on_gpu
+    )
     task = "read samples" if is_sample else "read real videos"
     yield from progress(found, task, len(listed), "video")
 
@@ -99,11 +105,15 @@ def _of_windows(videos: Iterable[Any], settings: Settings, embed: bool) -> Extra
     """The features of windows, in which every frame is a keyframe.
 
     A batch of the network takes several windows, because a single image would leave a GPU idle.
+    While a GPU has one batch, the next is read and resized.
     """
-    min_frames = settings.describe.batch if embed else 0
-    for batch in _batches(videos, min_frames):
-        to_embed = [frame for video in batch for frame in video.source] if embed else []
-        descriptors = settings.describe(to_embed)
+
+    def described(batch: list) -> tuple[list, np.ndarray]:
+        return batch, settings.describe([frame for video in batch for frame in video.source] if embed else [])
+
+    batches = _batches(videos, settings.describe.batch if embed else 0)
+    threads = min(settings.threads, 2) if embed and settings.describe.is_on_gpu else 1
+    for batch, descriptors in in_order(described, batches, threads):
         for row, frames, _ in batch:
             recording = Recording.of_frames(frames, row["fps"], frames.shape[1:3])
             if len(frames):
@@ -232,4 +242,6 @@ class _FlowEstimator(Companion):
         if self._settings.flow.is_first_pass:
             flows, measures = fast_flows(frames, self._settings.size, self._settings.flow.grid)
             return flows, np.column_stack(astuple(measures))
-        return _measure_flow(frames, self._estimator(), self._settings)
+        with _LOADING_ESTIMATOR:
+            estimator = self._estimator()
+        return _measure_flow(frames, estimator, self._settings)

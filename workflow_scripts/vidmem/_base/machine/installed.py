@@ -42,6 +42,23 @@ def install_command(arguments: str) -> str:
     return f"{as_typed(installer)} {arguments}"
 
 
+def add_package(name: str) -> str:
+    """The command that adds a package. The newest torchvision would replace torch, so the installed one is named with it."""
+    with suppress(metadata.PackageNotFoundError):
+        if name == "torchvision":
+            return install_command(f"torchvision torch=={metadata.version('torch').partition('+')[0]}")
+    return install_command(name)
+
+
+def install_for_cuda_12() -> str:
+    """The command that replaces torch by its build for CUDA 12.6, which has kernels for a V100 and takes older drivers."""
+    packages = ["torch"]
+    with suppress(metadata.PackageNotFoundError):
+        packages = [f"torch=={metadata.version('torch').partition('+')[0]}+cu126"]
+        packages.append(f"torchvision=={metadata.version('torchvision').partition('+')[0]}+cu126")
+    return install_command(f"{' '.join(packages)} --index-url https://download.pytorch.org/whl/cu126")
+
+
 def full_install() -> str:
     """The command that installs everything from where vidmem was installed. Its name on an index may be a stranger's."""
     origin = _origin()
