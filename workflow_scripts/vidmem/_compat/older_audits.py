@@ -37,6 +37,7 @@ UNKNOWN_UNTIL |= dict.fromkeys(("array_formats", "batch_sheets", "unread_arrays"
 UNKNOWN_UNTIL |= dict.fromkeys(("further_images", "tiff_pages"), (0, 5, 0))
 UNKNOWN_UNTIL |= dict.fromkeys(("named_arrays", "repeated_arrays", "test_arrays"), (0, 5, 0))
 UNKNOWN_UNTIL["every_frame"] = (0, 5, 0)
+UNKNOWN_UNTIL["failed_downloads"] = (0, 6, 0)
 """Convention -> the last version that did not know it."""
 NOW_READ = re.compile("a table with files in it|a pickle or a dump|an array (of|inside)")
 """Parts of the reasons that releases gave the Parquet files and arrays of a folder which they could not read."""

@@ -66,8 +66,9 @@ def count_left_out(source: dict) -> Counter[str]:
 
 
 def _folder_of(source: dict) -> Path | None:
-    """Where the run keeps the part of a published list. Other items also depend on files that the digest may not cover."""
-    if not (lists := folder_of_run()) or not LAYOUTS[source["kind"]].columns:
+    """Where the run keeps the part of a published list or of archives. Other items depend on files outside the digest."""
+    layout = LAYOUTS[source["kind"]]
+    if not (lists := folder_of_run()) or not (layout.columns or layout.container):
         return None
     return lists / f"part.{hash_text(json.dumps(source, sort_keys=True))[:12]}" / digest_lists([source])
 

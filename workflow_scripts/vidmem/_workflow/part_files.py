@@ -49,7 +49,10 @@ def save_part_files(corpora: Mapping[str, dict], folder: Path) -> None:
 
 
 def _is_present(item: Item) -> bool:
-    return LAYOUTS[item.kind].recorded or bool(file_state(item))
+    layout = LAYOUTS[item.kind]
+    if layout.container and item.problem:  # its archive is there, but has no footage for it
+        return False
+    return layout.recorded or bool(file_state(item))
 
 
 def _is_failed_download(item: Item) -> bool:

@@ -12,6 +12,7 @@ import os
 import re
 import tarfile
 from collections.abc import Collection, Iterator
+from dataclasses import replace
 from pathlib import Path, PurePath, PurePosixPath
 from typing import Any, BinaryIO, NamedTuple
 
@@ -42,6 +43,8 @@ END_OF_NAME = re.compile(r"\.(?!(?<=[0-9]\.)[0-9])")
 """The first dot that does not stand between two digits: clip_0.5.mp4 is clip_0.5 and .mp4."""
 
 LINK = "a text of its sample is a link or no plain file"
+FAILED_DOWNLOADS = "failed_downloads"
+"""Mark of a failed download whose texts are in the tar, in Item.read_as."""
 _DAMAGED = "the tar is damaged or ends too early"
 
 
@@ -72,7 +75,8 @@ def list_webdataset(source: dict) -> Iterator[Item]:
     The caption is in .txt, or in .json as caption or text. Hashes are in .json.
 
     img2dataset writes a Parquet file beside a tar (00000.tar, 00000.parquet). It also lists samples that are not in the tar,
-    and it has the hashes if the .json of a sample has none.
+    and it has the hashes if the .json of a sample has none. video2dataset also leaves the texts of a failed download in
+    the tar. That sample is listed once.
 
     Tars that were joined with cat are read whole. If a tar ends too early, its whole samples are listed. Every further
     sample of the Parquet file becomes an item with a problem.
@@ -87,11 +91,19 @@ def list_webdataset(source: dict) -> Iterator[Item]:
         samples, damage = _samples(path)
         listed = Path(list_beside(path))
         beside = _hashes_beside(listed)
+        lost: list[Item] = []
+        if os.path.lexists(listed):
+            lost += _not_inside(source, path, {_name_of(key) for key, _ in samples}, damage.removeprefix(f"{UNREAD}: "))
+        positions = {item.name: position for position, item in enumerate(lost)}
         with open(path, "rb") as file:
             for key, sample in samples:
-                yield _sample_item(source, path, file, key, sample, beside.get(_name_of(key), ()))
-        if os.path.lexists(listed):
-            yield from _not_inside(source, path, {_name_of(key) for key, _ in samples}, damage.removeprefix(f"{UNREAD}: "))
+                item = _sample_item(source, path, file, key, sample, beside.get(_name_of(key), ()))
+                position = positions.get(readable(f"{path.name}/{_name_of(key)}"))
+                if position is None or item.place.part:
+                    yield item
+                else:
+                    lost[position] = replace(lost[position], read_as=(FAILED_DOWNLOADS,))
+        yield from lost
         if damage.startswith(UNREAD) or (damage and not os.path.lexists(listed)):
             marks = (UNREAD_ARCHIVES,)
             yield make_item(source, f"{path.name}/rest", str(path), problem=damage, status="undecodable", read_as=marks)
@@ -178,6 +190,11 @@ def _sample_item(source: dict, path: Path, file: BinaryIO, key: str, sample: Sam
     about: dict[str, Any] = {"caption": caption, "url": url, "noticed": noticed}
     about["read_as"] = (JOINED_TARS,) * any(isinstance(member, _JoinedMember) for member in sample.values())
     if not endings:
+        stated = _object_in(_content_of(file, sample.get(".json")) or b"")[0]
+        if str(stated.get("status")).startswith("failed"):
+            problem = _storable(download_problem(stated["status"], str(stated.get("error_message") or "")))
+            about["read_as"] += (FAILED_DOWNLOADS,)
+            return make_item(source, name, str(path), problem=problem, status="gone", **about)
         return make_item(source, name, str(path), problem="a sample without picture or video", **about)
     member, problem = sample[endings[0]], ""
     if not member.plain:

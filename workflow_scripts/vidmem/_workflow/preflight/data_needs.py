@@ -146,7 +146,9 @@ def _footage(source: Config, listed: Sequence[Item]) -> tuple[str, str]:
     found, why = ("", "") if there or (whole and len(asked) == len(files)) else _elsewhere(source, files, whole)
     also = f"{found} is, and is listed" if found else ""
     others = f"others are looked for by hash in {source['recover']}" if recovered else ""
-    words = "; ".join(filter(None, [f"{there} of {len(asked)} looked for are here", also, why, others]))
+    n_gone = sum(bool(item.problem) and item.status == "gone" for item in listed)
+    gone = f"failed downloads: {n_gone:,}" if n_gone else ""
+    words = "; ".join(filter(None, [gone, f"{there} of {len(asked)} looked for are here", also, why, others]))
     return "here" if there or found else "unknown" if recovered or why else "missing", words
 
 
