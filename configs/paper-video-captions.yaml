@@ -60,9 +60,9 @@ controls: {clips: 200, twins: 200, camera: 200}
 interval: {level: 0.95, method: wilson, draws: 1000}
 
 obtain:
-  ../data/webvid/data/train/partitions: &webvid >-
-    hf download TempoFunk/webvid-10M --repo-type dataset --local-dir data/webvid   (captions; the videos were withdrawn:
-    vidmem part configs/paper-video-captions.yaml names those to put into data/webvid/videos)
+  ../data/webvid/data/train/partitions: &webvid |-
+    hf download TempoFunk/webvid-10M --repo-type dataset --local-dir data/webvid
+    # The videos were withdrawn: vidmem part configs/paper-video-captions.yaml names those to put into data/webvid/videos
   ../data/webvid/data/val/partitions: *webvid
   ../data/laion/unmemorized_laion_prompts.csv: >-
     curl -fL --create-dirs -o data/laion/unmemorized_laion_prompts.csv

@@ -156,9 +156,9 @@ curation:
 interval: {level: 0.95, method: wilson, draws: 1000}
 
 obtain:
-  ../data/webvid/data/train/partitions: &webvid >-
-    hf download TempoFunk/webvid-10M --repo-type dataset --local-dir data/webvid   (captions; the videos were withdrawn: link
-    those you have to data/webvid/videos)
+  ../data/webvid/data/train/partitions: &webvid |-
+    hf download TempoFunk/webvid-10M --repo-type dataset --local-dir data/webvid
+    # The videos were withdrawn: link those that you have to data/webvid/videos
   ../data/webvid/data/val/partitions: *webvid
   ../data/laion/images: >-
     python -c "import pandas; pandas.read_csv('data/laion/memorized_laion_prompts.csv', sep=';').to_csv('data/laion/urls.csv')" &&

@@ -19,22 +19,26 @@ corpora:
 
 # Sizes, frames, steps and guidance follow the model cards' examples; fps is the training frame rate.
 models:
-  cogvideox: &transformer
-    kind: diffusers
-    label: CogVideoX 2B
-    corpus: openvid
-    pipeline: CogVideoXPipeline
-    path: zai-org/CogVideoX-2b
-    revision: 1137dacfc2c9c012bed6a0793f4ecf2ca8e7ba01
-    dtype: float16
-    prompts: {rank: curated, limit: 200}
-    samples: 2
-    steps: 50
-    guidance: 6.0
-    frames: 49
-    fps: 8
-    size: [480, 720]
-    batch: 1
+  cogvideox:
+    <<: &transformer
+      kind: diffusers
+      label: CogVideoX 2B
+      corpus: openvid
+      pipeline: CogVideoXPipeline
+      path: zai-org/CogVideoX-2b
+      revision: 1137dacfc2c9c012bed6a0793f4ecf2ca8e7ba01
+      dtype: float16
+      prompts: {rank: curated, limit: 200}
+      samples: 2
+      steps: 50
+      guidance: 6.0
+      frames: 49
+      fps: 8
+      size: [480, 720]
+      batch: 1
+    # Without these two, diffusers states 33 GB.
+    offload: model
+    vae: {tiling: true}
   ltx:
     <<: *transformer
     label: LTX-Video
@@ -111,9 +115,9 @@ controls: {clips: 200, twins: 200, camera: 200}
 interval: {level: 0.95, method: wilson, draws: 1000}
 
 obtain:
-  ../data/openvid/data/train/OpenVid-1M.csv: >-
-    hf download nkp37/OpenVid-1M --repo-type dataset --local-dir data/openvid, then unzip its OpenVid_part*.zip into
-    data/openvid/videos   (more than 7 TB; any part is a corpus of what it has)
+  ../data/openvid/data/train/OpenVid-1M.csv: |-
+    hf download nkp37/OpenVid-1M --repo-type dataset --local-dir data/openvid
+    # That is more than 7 TB, but any part can be audited. Unzip its OpenVid_part*.zip into data/openvid/videos
 estimate:
   clips: {openvid: 1019957}
   video_s: {openvid: 7.2}

@@ -1,6 +1,8 @@
 """What the rules of fetch.smk take: functions of their wildcards."""
 
-from vidmem._models.saved_files import digest_folder, digest_model
+from pathlib import Path
+
+from vidmem._models.saved_files import digest_folder, digest_model, variant_mark
 
 
 def given_weights(wildcards):
@@ -44,7 +46,9 @@ def model_revision(wildcards):
 
 def digest_saved(wildcards):
     """Digest of the files of a model; '' for a model that the run makes, whose record is an input of the rule."""
+    model = audit.model(wildcards.model)
+    record = Path(audit.root, "models", f"{wildcards.model}.json")
     try:
-        return "" if converted_files(wildcards) else digest_model(audit.model(wildcards.model))
+        return "" if converted_files(wildcards) else digest_model(model) + variant_mark(model, record)
     except VidmemError:  # the job, or the check before it, says what is wrong with the files
         return ""

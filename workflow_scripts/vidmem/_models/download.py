@@ -5,7 +5,7 @@ Only the fetch stage and the conversion download. Every other stage reads the fi
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
@@ -16,7 +16,7 @@ from huggingface_hub.errors import HfHubHTTPError
 from .._config.model_locations import check_place, hub_repository
 from ..errors import VidmemError
 from .fingerprint import BASE_PARTS, model_fingerprint, part_fingerprint
-from .saved_files import subfolders_of
+from .saved_files import EVERY_VARIANT, WEIGHTS, subfolders_of, variants_of, weight_files
 from .saved_index import CLASSIC, MODULAR, OWN_BLOCKS, index_file
 
 UNUSED = ["*.bin", "*.ckpt", "*.msgpack", "*.onnx", "*.pb"]
@@ -35,13 +35,14 @@ HINTS = {
 """Hint for an error of the hub, by its class. For any other error the hint is to give a folder."""
 
 
-def record_of_files(path: str, revision: str | None, components: Mapping[str, Mapping]) -> dict:
+def record_of_files(path: str, revision: str | None, components: Mapping[str, Mapping], variant: str | None = None) -> dict:
     """Bring a model to this machine, and return the hashes of all its files.
 
     Args:
         path: folder or hub repository.
         revision: commit of a hub repository; None for the newest, which is looked up.
         components: parts of the model that lie in other places, as model_locations.parts_of names them.
+        variant: see download.
 
     Returns:
         path, revision, files (relative name -> SHA-256). If there are `components`: also components, name -> the same three
@@ -51,7 +52,8 @@ def record_of_files(path: str, revision: str | None, components: Mapping[str, Ma
         VidmemError: the model cannot be downloaded, or lacks files.
     """
     revision = commit_of(path, revision)
-    record: dict[str, Any] = {"path": path, "revision": revision, "files": model_fingerprint(fetched_folder(path, revision))}
+    files = model_fingerprint(fetched_folder(path, revision, variant=variant))
+    record: dict[str, Any] = {"path": path, "revision": revision, "files": files}
     for name, place in components.items():
         pinned = {**place, "revision": commit_of(place["path"], place["revision"])}
         wanted = [pinned["weight_name"] or "*.safetensors", "adapter_config.json"] if "weight_name" in place else None
@@ -72,17 +74,17 @@ def commit_of(path: str, revision: str | None) -> str | None:
         return huggingface_hub.HfApi().model_info(path).sha
 
 
-def fetched_folder(path: str, revision: str | None, wanted: list[str] | None = None) -> Path:
+def fetched_folder(path: str, revision: str | None, wanted: list[str] | None = None, variant: str | None = None) -> Path:
     """Folder of a saved pipeline: a local folder, or a snapshot of a hub repository, which is downloaded.
 
     Args:
         wanted: patterns of the files to download; None for all files that a pipeline needs.
     """
     check_place(path, revision, "fetch_model")
-    return Path(path) if Path(path).is_dir() else download(path, revision, wanted)
+    return Path(path) if Path(path).is_dir() else download(path, revision, wanted, variant)
 
 
-def download(repository: str, revision: str | None, wanted: list[str] | None = None) -> Path:
+def download(repository: str, revision: str | None, wanted: list[str] | None = None, variant: str | None = None) -> Path:
     """Download a snapshot of a hub repository at a pinned revision, and return its folder. Partial files are continued.
 
     Only the components and the code of a pipeline are downloaded, because some repositories also hold a hundred gigabytes of
@@ -90,6 +92,7 @@ def download(repository: str, revision: str | None, wanted: list[str] | None = N
 
     Args:
         wanted: patterns of the files to download; None for the components and the code.
+        variant: of the components' weights, such as 'fp16'; None for the plain ones, or EVERY_VARIANT.
 
     Raises:
         VidmemError: no revision is given, or the hub reports an error.
@@ -101,10 +104,27 @@ def download(repository: str, revision: str | None, wanted: list[str] | None = N
         if wanted:
             return folder
         if not index_file(folder).is_file():
-            return _snapshot(repository, revision, None)  # the repository holds a single component
-        _snapshot(repository, revision, [f"{name}/*" for name in subfolders_of(folder)] + OWN_CODE)
+            return _with_weights(repository, revision, None, {"": variant})  # the repository holds a single component
+        variants = {f"{name}/": variant or own for name, own in variants_of(folder).items()}
+        _with_weights(repository, revision, [f"{home}*" for home in variants] + OWN_CODE, variants)
         apart = all((folder / name).is_dir() for name in subfolders_of(folder))
-        return folder if apart else _snapshot(repository, revision, AT_THE_TOP)
+        return folder if apart else _with_weights(repository, revision, AT_THE_TOP, {"": variant})
+
+
+def _with_weights(repository: str, revision: str, patterns: list[str] | None, variants: Mapping[str, str | None]) -> Path:
+    """Download some files, but of the weights in some folders, such as 'unet/', only the variant that is loaded.
+
+    Whether a component has a variant shows only once that was asked for. If it has not, the plain weights follow.
+    """
+    homes = {home: variant for home, variant in variants.items() if variant != EVERY_VARIANT}
+    folder = _snapshot(repository, revision, patterns, [f"{home}{stem}[.-]*safetensors" for home in homes for stem in WEIGHTS])
+    if whole := [f"{home}{stem}.{variant}.safetensors" for home, variant in homes.items() if variant for stem in WEIGHTS]:
+        _snapshot(repository, revision, whole)
+    loaded = []
+    for home, variant in homes.items():
+        names = [file.name for file in weight_files(folder / home, variant)] or [f"{stem}.safetensors" for stem in WEIGHTS]
+        loaded += [f"{home}{name}" for name in names]
+    return _snapshot(repository, revision, loaded) if loaded else folder
 
 
 @contextmanager
@@ -118,8 +138,8 @@ def hub_errors(repository: str) -> Iterator[None]:
         raise VidmemError(f"repository {repository}", got, "fetch_model", hint) from error
 
 
-def _snapshot(repository: str, revision: str, patterns: list[str] | None) -> Path:
+def _snapshot(repository: str, revision: str, patterns: list[str] | None, ignored: Sequence[str] = ()) -> Path:
     found = huggingface_hub.snapshot_download(
-        repository, revision=revision, allow_patterns=patterns, ignore_patterns=UNUSED
+        repository, revision=revision, allow_patterns=patterns, ignore_patterns=[*UNUSED, *ignored]
     )  # fmt: skip
     return Path(found)

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 
 from .._compat.saved_names import import_former_modules
 from ..errors import VidmemError
+from .deprecated import DEPRECATED, removed_pipeline
 from .families.records import FAMILIES
 from .generation_spec import GenerationSpec
 from .modular.declarations import is_modular
@@ -85,6 +86,8 @@ def pipeline_class(name: str) -> type[diffusers.DiffusionPipeline]:
 
     if kind := _known_class(name):
         return kind
+    if name in DEPRECATED:
+        raise removed_pipeline(name)
     known = [known for known in dir(diffusers) if known.endswith("Pipeline")]
     raise VidmemError("a pipeline class of diffusers", name, "models.pipeline", spelling_hint(name, known))
 

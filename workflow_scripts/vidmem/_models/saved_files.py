@@ -15,7 +15,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from .._config.model_locations import parts_of
+from .._config.model_locations import hub_repository, parts_of
 from ..errors import VidmemError
 from .saved_index import CLASSIC, OWN_BLOCKS, Listed, index_file, listed_components
 
@@ -30,6 +30,8 @@ ALONE = ("pytorch_lora_weights", "adapter_model", "learned_embeds", "model")
 """Names, without their suffix, of weights that lie in a folder alone: adapters, words, and the state of a training."""
 ATTACHED = (".base_layer.", ".lora_A.", ".lora_B.")
 """Parts of the names of weights that were saved while an adapter was attached."""
+EVERY_VARIANT = "*"
+VARIANT_MARK = " fetched as "
 AGAIN = "fetch or copy it again"
 LONGEST_HEADER = 100_000_000  # bytes; the limit of the safetensors format
 
@@ -148,6 +150,21 @@ def components_of(folder: Path) -> dict[str, str]:
 def subfolders_of(folder: Path) -> list[str]:
     """Names of the folders in which a saved pipeline keeps its components."""
     return [listed.subfolder for listed in _listed(folder).values()]
+
+
+def variants_of(folder: Path) -> dict[str, str | None]:
+    """Those names -> the variant of weights that a modular index states for them, or None."""
+    return {listed.subfolder: listed.variant for listed in _listed(folder).values()}
+
+
+def variant_mark(model: Mapping, record: Path) -> str:
+    """What makes the fetch stage run again when a model of the hub gets another variant.
+
+    It is '' for a folder, and for a record that names no variant: up to 0.6.0, every variant was fetched.
+    """
+    if not hub_repository(model["path"]) or (record.is_file() and "variant" not in _read_json(record)):
+        return ""
+    return f"{VARIANT_MARK}{model['variant']}"
 
 
 def _listed(folder: Path) -> dict[str, Listed]:

@@ -294,7 +294,8 @@ if __name__ == "__main__":
         signal.signal(signal.SIGINT, signal.SIG_DFL)  # it ends this without a traceback
     gc.disable()  # imports leave no garbage, and looking for it takes a tenth of their time
     for library in sys.argv[2:]:
-        __import__(library)
+        with contextlib.suppress(ModuleNotFoundError):  # diffusers drops pipelines; the job that needs one says so
+            __import__(library)
     gc.freeze()
     gc.enable()
     from .._base.cache import library_hash  # not above: the process that schedules jobs does without NumPy

@@ -54,6 +54,8 @@ FAULTS = [
     (None, "", "is a build for the CPU"),
     ("13.0", OLD_CARD, "no kernel image is available for execution on the device (torch 2.0.0 is built for CUDA 13.0"),
     ("13.0", OLD_DRIVER, "too old (found version 11040)"),
+    ("13.0", OLD_CARD, "+cu126 --index-url https://download.pytorch.org/whl/cu126"),
+    ("13.0", OLD_DRIVER, "CUDA 13 needs driver 580"),
     ("13.0", "abort", "status 134"),
 ]
 

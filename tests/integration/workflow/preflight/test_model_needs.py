@@ -87,7 +87,7 @@ def test_cut_weights_of_the_hub_are_removed_before_they_are_fetched_again(audit,
     blob.write_bytes(blob.read_bytes()[:-4])
     (found,) = audit("Models", net={"path": "org/net", "revision": COMMIT})
     assert found.state == "missing"
-    assert found.remedy == f"rm {weights} {blob}   then {CALL} results/mine/models/net.json"
+    assert found.remedy == f"rm {weights} {blob} && {CALL} results/mine/models/net.json"
 
 
 def test_number_formats_that_a_job_would_refuse_are_missing(audit, monkeypatch):
@@ -219,7 +219,7 @@ def test_official_checkpoints_and_their_base_are_looked_for(audit, tmp_path):
 
     base, file = checkpoint()
     assert (base.state, file.state, file.found) == ("fetch", "missing", "not there")
-    assert file.remedy == "put it at lavie.pt   then sha256sum lavie.pt   then checkpoint: {sha256: ...}"
+    assert file.remedy == "put it at lavie.pt\nsha256sum lavie.pt\n# then state checkpoint: {sha256: ...}"
     assert checkpoint(sha256="0" * 64)[1].remedy == "put it at lavie.pt"
     held = write_pipeline(tmp_path / f"hub/models--org--base/snapshots/{COMMIT}", unet=[(1,)], vae=[(2,)], text_encoder=[(3,)])
     for path in (held / "unet").iterdir():

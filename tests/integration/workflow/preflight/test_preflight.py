@@ -2,6 +2,8 @@
 
 import ast
 import re
+import shlex
+import subprocess
 
 import pytest
 import yaml
@@ -94,20 +96,34 @@ def is_remedy(remedy: str, config) -> bool:
         | {config["detection"]["negatives"]["file"]}
         | {model["prompts"]["file"] for model in models if "prompts" in model}
     )
-    remedy = re.sub(r"   then sha256sum \S+   then checkpoint: {sha256: ...}$", "", remedy)
+    remedy = re.sub(r"\nsha256sum \S+\n# then state checkpoint: {sha256: ...}$", "", remedy)
     if remedy in config["obtain"].values():
         return any(word in remedy for word in ("https://", "hf download", "python -c", "python benchmarks/", "train_reference"))
     if CALL in remedy:
         before, _, target = remedy.partition(f"{CALL} ")
         return target in makeable(config) and (not before or "accept the licence at https://huggingface.co/" in before)
     pin = re.match(r"git ls-remote https://huggingface.co/(\S+) HEAD   then \S*revision: <the commit> for ", remedy)
-    hashed = re.match(r"sha256sum (\S+)   then checkpoint: {sha256: ...}$", remedy)
+    hashed = re.match(r"sha256sum (\S+)\n# then state checkpoint: {sha256: ...}$", remedy)
     put = re.match(r"put (?:it at|a saved \w+ \(save_pretrained\) into) ([^\s,]+)", remedy)
     return bool(
         (pin and pin[1] in repositories) or (hashed and hashed[1] in files) or (put and put[1] in named)
-        or re.match(r"curl -fLO https://\S+ && sha256sum \S+   then weights: ", remedy)
+        or re.match(r"curl -fLO https://\S+ && sha256sum \S+\n# then state weights: ", remedy)
         or re.match(r'pip install "?[a-z-]+|run the preflight where the jobs will run: srun|free disk space, ', remedy)
     )  # fmt: skip
+
+
+def check_commands(remedy):
+    """Each line that begins with a program can be pasted: a shell parses it, and it has no prose."""
+    for line in remedy.splitlines():
+        if re.match(r"(curl|git|hf|mkdir|pip|python|rm|sha256sum|snakemake|uv|uvx|vidmem) ", line):
+            assert subprocess.run(["bash", "-n"], input=line, text=True).returncode == 0, line
+            assert not [word for word in shlex.split(line) if word in ("then", "or", "#") or word.endswith((",", ":"))], line
+
+
+@pytest.mark.parametrize("name", CONFIGS)
+def test_the_commands_that_obtain_files_can_be_pasted(name):
+    for remedy in yaml.safe_load((ROOT / name).read_text()).get("obtain", {}).values():
+        check_commands(remedy)
 
 
 @pytest.mark.parametrize("name", CONFIGS)
@@ -123,6 +139,7 @@ def test_on_an_empty_machine_every_configuration_says_how_to_get_each_thing(name
     assert found
     for need in found:
         assert is_remedy(need.remedy, config), need
+        check_commands(need.remedy)
         if need.section in ("Models", "Lists", "Training data") and name.startswith("configs/paper"):
             assert not need.remedy.startswith("put "), need  # a paper's files have an address
     assert len(preflight_text(config["run"], needs, CALL).splitlines()) < 90

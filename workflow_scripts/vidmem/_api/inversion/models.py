@@ -128,7 +128,7 @@ def _count_built(kind: str, config: dict[str, Any]) -> int:
 
 def fetch_and_load(inversion: Config, device: Device, record: Path) -> InvertibleModel:
     """Load the model of an inversion. `record` gets the revisions and the hashes of its files."""
-    save_json(record, record_of_files(inversion["path"], inversion["revision"], parts_of(inversion)))
+    save_json(record, record_of_files(inversion["path"], inversion["revision"], parts_of(inversion), inversion["variant"]))
     return load_model(with_commits(inversion, record), device)
 
 

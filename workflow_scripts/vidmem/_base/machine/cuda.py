@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import subprocess
 import sys
 import warnings
@@ -40,7 +41,12 @@ def hide_unusable(present: Sequence[str], idle: Collection[str] = ()) -> str:
         return ""
     os.environ["CUDA_VISIBLE_DEVICES"] = ",".join(usable)
     reasons = {faults[gpu]: [one for one in unusable if faults[one] == faults[gpu]] for gpu in unusable}
-    return "; ".join(f"torch cannot compute on GPU {', '.join(gpus)}: {reason}" for reason, gpus in reasons.items())
+    told = "; ".join(f"torch cannot compute on GPU {', '.join(gpus)}: {reason}" for reason, gpus in reasons.items())
+    if re.search(r"(no kernel image|too old|driver version is insufficient).*built for CUDA 13", told):
+        from .installed import install_for_cuda_12  # this file also runs as a script
+
+        told += f". CUDA 13 needs driver 580 and a GPU newer than the V100. For older ones, run `{install_for_cuda_12()}`"
+    return told
 
 
 def _ask_torch(present: Sequence[str], idle: Collection[str]) -> list[str]:

@@ -20,7 +20,6 @@ from diffusers import (
     DDPMPipeline,
     DiffusionPipeline,
     StableDiffusionPipeline,
-    TextToVideoSDPipeline,
     UNet2DConditionModel,
     UNet2DModel,
     UNet3DConditionModel,
@@ -33,6 +32,7 @@ from transformers import CLIPTextConfig, CLIPTextModel, CLIPTokenizer
 
 from ..._compat.saved_names import use_saved_name
 from ..networks.precision import computing_device
+from ..pipeline_classes import pipeline_class
 from .autoencoder import PatchAutoencoder
 
 PROMPT_TOKENS = 32
@@ -244,7 +244,8 @@ def build_pipeline(kind: str, vae: PatchAutoencoder, captions: list[str], grid: 
     if kind == "unconditional-video":
         unet = video_unet(channels, grid, widths, size["text_width"])
         return UnconditionalVideoPipeline(vae=vae, unet=unet, scheduler=scheduler)
-    builder, pipeline = (build_image_unet, _text_to_image) if kind == "text-to-image" else (video_unet, TextToVideoSDPipeline)
+    builder = build_image_unet if kind == "text-to-image" else video_unet
+    pipeline = _text_to_image if kind == "text-to-image" else pipeline_class("TextToVideoSDPipeline")
     unet, tokenizer = builder(channels, grid, widths, size["text_width"]), build_tokenizer(captions, size["vocabulary"])
     encoder = build_text_encoder(tokenizer, size["text_width"], size["text_layers"])
     return pipeline(vae=vae, text_encoder=encoder, tokenizer=tokenizer, unet=unet, scheduler=scheduler)

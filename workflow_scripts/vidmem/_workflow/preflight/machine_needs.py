@@ -15,7 +15,7 @@ from packaging.utils import canonicalize_name
 from packaging.version import InvalidVersion, Version
 
 from ..._base.code_digest import imported_packages
-from ..._base.machine.installed import FOR_MODELS, full_install, install_command
+from ..._base.machine.installed import FOR_MODELS, add_package, full_install, install_command, install_for_cuda_12
 from ..._config.model_locations import model_places, named_models
 from ..._config.schema import Config
 from ..._extract.descriptors import PRESETS
@@ -65,13 +65,13 @@ def package_needs(config: Config, scripts: Path, cache: Path) -> list[Need]:
         scripts: folder of the rules' scripts, with the library in it; cache: cache folder of the hub.
     """
     asked = {DISTRIBUTIONS.get(module, module): module for module in _imported(config, scripts, cache)}
-    absent = {name: install_command(name) for name, module in asked.items() if importlib.util.find_spec(module) is None}
+    absent = {name: add_package(name) for name, module in asked.items() if importlib.util.find_spec(module) is None}
     absent = dict.fromkeys(absent, full_install()) if absent.keys() >= {*FOR_MODELS} else absent
     versions = ", ".join(f"{name} {version}" for name in asked if (version := _version(name)))
     rows = [Need("Packages", name, "missing", "not installed", remedy) for name, remedy in absent.items()]
     rows += _unfit(asked, stated_versions(scripts.parent / "pyproject.toml"))
     if config["device"] == "cuda" and "+cpu" in _version("torch"):
-        remedy = install_command("torch --index-url https://download.pytorch.org/whl/cu128")
+        remedy = install_for_cuda_12()
         rows.append(Need("Packages", "torch", "missing", f"{_version('torch')} computes on no GPU", remedy))
     return [*rows, Need("Packages", "installed", "here", versions)]
 

@@ -15,6 +15,7 @@ from ..._base.hashes import check_hash
 from ..._base.machine.cuda import hide_unusable
 from ..._base.machine.gpu_driver import gpu_memory, visible_gpus
 from ..._base.machine.number_formats import check_precision
+from ..._base.machine.system import as_typed
 from ..._config.model_locations import check_place, hub_repository, model_places
 from ..._config.schema import Config
 from ..._models.families.official_grid import check_steps
@@ -81,7 +82,7 @@ def weight_needs(config: Config, results: Path, command: str) -> list[Need]:
 
 def _without_digest(name: str) -> Need:
     url = WEIGHTS[name].url
-    remedy = f"curl -fLO {url} && sha256sum {Path(url).name}   then weights: {{{name}: {{path: ..., sha256: ...}}}}"
+    remedy = f"curl -fLO {url} && sha256sum {Path(url).name}\n# then state weights: {{{name}: {{path: ..., sha256: ...}}}}"
     return Need("Weights", name, "missing", "no digest is published: state that of a copy you trust", remedy)
 
 
@@ -108,7 +109,7 @@ def _fetched_weights(weights: RunWeights, command: str) -> Need:
         return _without_digest(name)
     if weights.file.is_file() and not holds(weights.file, name, expected):
         found = f"{weights.file} has the digest {weights_hash(weights.file)[:8]}, not {(expected or WEIGHTS[name].sha256)[:8]}"
-        return Need("Weights", name, "missing", found, f"rm {weights.file}")
+        return Need("Weights", name, "missing", found, as_typed(["rm", str(weights.file)]))
     if file := weights.file if weights.file.is_file() else cached_weights(name, expected):
         return Need("Weights", name, "here", f"{file} ({weights_hash(file)[:8]}, as expected)")
     source, size = download_of(weights)
@@ -138,16 +139,16 @@ def model_needs(config: Config, models: Mapping[str, Config], cache: Path, comma
 
 def _checkpoint(config: Config, file: str, expected: str | None, names: Sequence[str]) -> Need:
     """Need of an official checkpoint: whether it is there and has the stated hash."""
-    name, hashed = f"{file} ({', '.join(names)})", f"sha256sum {file}   then checkpoint: {{sha256: ...}}"
+    name, hashed = f"{file} ({', '.join(names)})", f"sha256sum {as_typed([file])}\n# then state checkpoint: {{sha256: ...}}"
     if not Path(file).is_file():
         get = config["obtain"].get(file, f"put it at {file}")
-        return Need("Models", name, "missing", "not there", get if expected else f"{get}   then {hashed}")
+        return Need("Models", name, "missing", "not there", get if expected else f"{get}\n{hashed}")
     if expected is None:
         return Need("Models", name, "missing", "no hash is stated", hashed)
     try:
         return Need("Models", name, "here", f"{file_size(file)}, {check_hash(Path(file), expected)[:8]} as expected")
     except VidmemError as error:
-        remedy = config["obtain"].get(file, f"rm {file}")
+        remedy = config["obtain"].get(file, as_typed(["rm", file]))
         return Need("Models", name, "missing", f"its hash is {str(error.got)[:8]}, not {expected[:8]}", remedy)
 
 
@@ -180,7 +181,7 @@ def _model(config: Config, place: tuple, names: Sequence[str], cache: Path, comm
 
 def _fetch_again(file: str, record: str, command: str) -> str:
     """Commands that download a file of a snapshot again. They remove its link and its blob, which the client would keep."""
-    return f"rm {' '.join(dict.fromkeys([file, os.path.realpath(file)]))}   then {fetch_command(command, record)}"
+    return f"rm {as_typed([*dict.fromkeys([file, os.path.realpath(file)])])} && {fetch_command(command, record)}"
 
 
 def _absent(config: Config, place: tuple, names: Sequence[str], found: str, command: str) -> Need:
@@ -206,7 +207,7 @@ def _absent(config: Config, place: tuple, names: Sequence[str], found: str, comm
         return Need("Models", name, "unknown", f"{found}; its conversions are, and need it no more until one is made again")
     fetch = fetch_command(command, records[0])
     if path in GATED:
-        page = f"accept the licence at https://huggingface.co/{path}, hf auth login, then {fetch}"
+        page = f"accept the licence at https://huggingface.co/{path}, then:\nhf auth login && {fetch}"
         return Need("Models", name, "missing", f"{found}; gated", page)
     commit = revision[:8] if revision else "its newest commit, which is then kept"
     return Need("Models", name, "fetch", f"{found}: the hub at {commit}", fetch)

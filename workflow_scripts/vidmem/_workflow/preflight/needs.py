@@ -28,6 +28,7 @@ class Need:
         state: one of STATES. 'here': present. 'fetch': the fetch stage will download it. 'missing': the user has to act.
             'unknown': it cannot be told beforehand.
         found: what was found, in words; remedy: the command or the page that helps, '' if nothing has to be done.
+            Users paste commands, so a remark on one has a line of its own, as a comment.
     """
 
     section: str

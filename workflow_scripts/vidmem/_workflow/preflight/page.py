@@ -62,7 +62,7 @@ def preflight_text(run: str, needs: Sequence[Need], command: str) -> str:
         lines += ["", section] if rows else []
         for need in rows:
             lines.append(f"  {STATES[need.state]:8}  {need.name}: {need.found}")
-            lines += [f"            -> {need.remedy}"] if need.remedy else []
+            lines += ["            -> " + need.remedy.replace("\n", "\n               ")] if need.remedy else []
     if any(need.section == "Models" for need in needs):
         lines += ["", f"One real sample of each model, with its time and peak memory: {command} -- trial"]
     return "\n".join([*lines, "", verdict_line(needs, command)])
