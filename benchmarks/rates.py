@@ -1,4 +1,4 @@
-"""Rates of a finished run, as entries of workflow_scripts/vidmem/_workflow/estimate/rates.yaml.
+"""Rates of a finished run, as entries of workflow_scripts/vidmem/_workflow/sizing/costs.yaml.
 
     python benchmarks/rates.py results/default [--configfile config.yaml] [--start 9.0]
 

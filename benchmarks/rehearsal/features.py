@@ -18,6 +18,7 @@ from scipy.signal import lfilter
 from vidmem._base.clip_table import clip_row
 from vidmem._base.seeding import random_stream
 from vidmem._base.store import load_table
+from vidmem._compat.forwarding.old_synthetic import GROUP, SyntheticCorpus, load_spectrum
 from vidmem._datasets.items.item import Item
 from vidmem._datasets.kept_listing import KeptListing
 from vidmem._datasets.reading import Wanted
@@ -30,7 +31,6 @@ from vidmem._pipeline.files import kinds_in, save_shard
 from vidmem._pipeline.listed_videos import training_videos
 from vidmem._pipeline.records import Settings, Video
 from vidmem._pipeline.settings import start_job
-from vidmem._workflow.estimate.synthetic import GROUP, SyntheticCorpus, load_spectrum
 
 from . import corpus
 from .runs import CORPUS, RESULTS

@@ -11,7 +11,7 @@ from rehearsal.features import in_cluster
 from rehearsal.projection import Target, fit_models, load_measurements, split_of
 from rehearsal.runs import DESIGN, Run
 from rehearse import estimate, rehearse
-from vidmem._workflow.estimate.synthetic import SyntheticCorpus, load_spectrum
+from vidmem._compat.forwarding.old_synthetic import SyntheticCorpus, load_spectrum
 
 WEBVID = Target(clips=10_000_000, shard_clips=10_000, block_clips=300_000)
 

@@ -13,6 +13,8 @@ import fetch_model
 from refusals import refused
 from vidmem._models.download import download
 from vidmem._models.fingerprint import model_fingerprint
+from vidmem._models.pipeline_classes import pipeline_class
+from vidmem._models.saved_files import lacking_files, variant_mark
 from vidmem.errors import VidmemError
 
 INDEX = {"_class_name": "P", "unet": ["diffusers", "U"], "scheduler": ["diffusers", "S"], "safety_checker": [None, None]}
@@ -33,17 +35,7 @@ OWN = APART | {
 ALONE = {"config.json": "{}", "diffusion_pytorch_model.safetensors": "w", "diffusion_pytorch_model.ckpt": "w"}
 
 
-@pytest.mark.parametrize(
-    ("repository", "wanted"),
-    [
-        (APART, ["model_index.json", "scheduler/scheduler_config.json", "unet/config.json", WEIGHTS]),
-        (OWN, ["layers.py", "model_index.json", "pipeline.py", "scheduler/scheduler_config.json", "unet/config.json", WEIGHTS,
-               "unet/net.py"]),
-        (TOP, ["config.json", "diffusion_pytorch_model.safetensors", "model_index.json", "scheduler_config.json"]),
-        (ALONE, ["config.json", "diffusion_pytorch_model.safetensors"]),
-    ],
-)  # fmt: skip
-def test_components_and_nothing_else_are_fetched(repository, wanted, tmp_path, monkeypatch):
+def serve(repository, tmp_path, monkeypatch):
     def snapshot(name, revision, allow_patterns, ignore_patterns):
         """As huggingface_hub documents it: what fits one of the allowed patterns and none of the ignored ones."""
         assert (name, revision) == ("org/net", "0" * 40)
@@ -55,6 +47,20 @@ def test_components_and_nothing_else_are_fetched(repository, wanted, tmp_path, m
         return str(tmp_path)
 
     monkeypatch.setattr(huggingface_hub, "snapshot_download", snapshot)
+
+
+@pytest.mark.parametrize(
+    ("repository", "wanted"),
+    [
+        (APART, ["model_index.json", "scheduler/scheduler_config.json", "unet/config.json", WEIGHTS]),
+        (OWN, ["layers.py", "model_index.json", "pipeline.py", "scheduler/scheduler_config.json", "unet/config.json", WEIGHTS,
+               "unet/net.py"]),
+        (TOP, ["config.json", "diffusion_pytorch_model.safetensors", "model_index.json", "scheduler_config.json"]),
+        (ALONE, ["config.json", "diffusion_pytorch_model.safetensors"]),
+    ],
+)  # fmt: skip
+def test_components_and_nothing_else_are_fetched(repository, wanted, tmp_path, monkeypatch):
+    serve(repository, tmp_path, monkeypatch)
     folder = download("org/net", "0" * 40)
     assert sorted(path.relative_to(folder).as_posix() for path in folder.rglob("*") if path.is_file()) == wanted
     if "model_index.json" in wanted:
@@ -110,3 +116,45 @@ def test_components_are_fetched_with_their_model(copy, tmp_path):
     record = json.loads((tmp_path / "model.json").read_text())["components"]["vae"]
     assert record["path"] == place["path"]
     assert set(record["files"]) == {"config.json", "diffusion_pytorch_model.safetensors"}
+
+
+HALF = "unet/diffusion_pytorch_model.fp16.safetensors"
+SHARD = "model-00001-of-00001.safetensors"
+HALF_SHARD = "model.bf16-00001-of-00001.safetensors"
+VARIANTS = APART | {
+    "model_index.json": json.dumps(INDEX | {"text": ["transformers", "T"]}),
+    HALF: "w",
+    "unet/diffusion_pytorch_model.non_ema.safetensors": "w",
+    "text/config.json": "{}",
+    "text/model.safetensors.index.json": json.dumps({"weight_map": {"w": SHARD}}),
+    "text/model.safetensors.index.bf16.json": json.dumps({"weight_map": {"w": HALF_SHARD}}),
+    f"text/{SHARD}": "w",
+    f"text/{HALF_SHARD}": "w",
+}
+
+
+@pytest.mark.parametrize(
+    ("variant", "unet", "text"), [(None, WEIGHTS, SHARD), ("fp16", HALF, SHARD), ("bf16", WEIGHTS, HALF_SHARD)]
+)
+def test_only_the_weights_that_are_loaded_are_fetched(variant, unet, text, tmp_path, monkeypatch):
+    serve(VARIANTS, tmp_path, monkeypatch)
+    fetch_model.fetch_model("org/net", "0" * 40, {}, tmp_path / "net.json", variant)
+    assert set(tmp_path.rglob("*.safetensors")) == {tmp_path / unet, tmp_path / "text" / text}
+    assert lacking_files(tmp_path, variant) == []
+
+
+def test_another_variant_is_fetched_unless_a_release_has_fetched_all(tmp_path, monkeypatch):
+    def marks():
+        return [variant_mark({"path": "org/net", "variant": variant}, tmp_path / "net.json") for variant in (None, "fp16")]
+
+    serve(VARIANTS, tmp_path, monkeypatch)
+    plain, half = marks()
+    fetch_model.fetch_model("org/net", "0" * 40, {}, tmp_path / "net.json", None)
+    assert marks() == [plain, half] != [half, plain]
+    fetch_model.fetch_model("org/net", "0" * 40, {}, tmp_path / "net.json")
+    assert (marks(), len([*tmp_path.rglob("*.safetensors")])) == (["", ""], 5)
+
+
+def test_a_diffusers_without_modelscopes_pipeline_is_told_which_version_has_it(monkeypatch):
+    monkeypatch.setattr("diffusers.TextToVideoSDPipeline", None)
+    refused(lambda: pipeline_class("TextToVideoSDPipeline"), "diffusers==0.42.1")

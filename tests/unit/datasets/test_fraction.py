@@ -1,5 +1,9 @@
 """The stated part of a source: seeded, nested, and chosen from a long list once."""
 
+import io
+import json
+import tarfile
+
 import pandas as pd
 import pytest
 
@@ -75,3 +79,40 @@ def test_the_files_of_a_part_are_named_before_they_are_there(tmp_path):
     assert dict(zip(table["path"], table["present"])) == {first.path: True} | {item.path: False for item in others}
     assert set(table["url"]) == {"'=address"}
     assert f"{len(table)} of 1,000 items. Here: 1." in (tmp_path / "part.txt").read_text()
+
+
+def downloaded_tars(folder, has_list=True):
+    """As video2dataset writes them: every other of 40 downloads has failed, and has left only its .json."""
+    rows = [{"key": f"{key:04}", "status": "failed_to_download" if key % 2 else "success"} for key in range(40)]
+    folder.mkdir()
+    with tarfile.open(folder / "0.tar", "w") as tar:
+        for row in rows:
+            for ending in ("json", "mp4") if row["status"] == "success" else ("json",):
+                member = tarfile.TarInfo(f"{row['key']}.{ending}")
+                member.size = len(content := json.dumps(row).encode())
+                tar.addfile(member, io.BytesIO(content))
+    if has_list:
+        pd.DataFrame(rows).to_parquet(folder / "0.parquet")
+    return {"name": "w", "kind": "webdataset", "path": str(folder), "split": "member", "repository": None}
+
+
+@pytest.mark.parametrize("has_list", [True, False])
+def test_a_failed_download_in_a_tar_counts_once_and_as_missing(tmp_path, has_list):
+    source = downloaded_tars(tmp_path / "tars", has_list)
+    assert [(item.status, item.read_as) for item in list_source(source) if item.problem] == [
+        ("gone", ("failed_downloads",))
+    ] * 20
+    save_part_files({"webvid": {"sources": [source]}}, tmp_path)
+    assert "reads 40 of 40 items. Here: 20. Missing: 20." in (tmp_path / "part.txt").read_text()
+
+
+def test_tars_are_listed_again_only_when_they_change(tmp_path, monkeypatch):
+    monkeypatch.setenv(KEPT_LISTS, str(tmp_path / "lists"))
+    source = downloaded_tars(tmp_path / "tars") | {"fraction": 0.5}
+    listed = list_source(source)
+    with monkeypatch.context() as changed:
+        changed.delattr("vidmem._datasets.formats.webdataset.list_tar")
+        assert list_source(source) == listed
+        assert parts.count_left_out(source).total() == 40 - len(listed)
+    (tmp_path / "tars/1.tar").write_bytes((tmp_path / "tars/0.tar").read_bytes())
+    assert len(list_source(source)) > len(listed)

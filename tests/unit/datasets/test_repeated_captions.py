@@ -17,7 +17,7 @@ from vidmem._models.prompts.caption_ranks import ranks_by_repeats
 from vidmem._report.phrases import part_warning
 from vidmem._report.searched_part import searched_part
 from vidmem._workflow.part_files import save_part_files
-from vidmem._workflow.sizing.counting import measure_corpus
+from vidmem._workflow.sizing.measuring import measure_corpus
 from vidmem.errors import VidmemError
 from workflow_helpers import ROOT, config_in
 

@@ -29,7 +29,6 @@ from .checksums import (
     CheckedFile,
     append_checksums,
     check_table,
-    check_table_file,
     damaged,
     sign_table,
     sign_table_file,
@@ -289,17 +288,6 @@ def _as_stored(path: Path | str, table: pd.DataFrame) -> Any:
     columns = arrow.Table.from_pandas(with_former_columns(path, table), preserve_index=False)
     noted = format_of(path) | dict(zip(TABLE_KEYS, (_JOB["recipe"], "0" * 8)))
     return columns.replace_schema_metadata({**(columns.schema.metadata or {}), **noted})
-
-
-def load_table_parts(path: Path | str) -> Iterator[pd.DataFrame]:
-    """Yield the parts of a saved table with the columns that it was saved with. Errors: see load_table."""
-    import pyarrow.parquet as parquet
-
-    check_table_file(path)
-    with open(path, "rb") as file:
-        table = parquet.ParquetFile(file)
-        for number in range(table.num_row_groups):
-            yield table.read_row_group(number, use_threads=False).to_pandas(use_threads=False)
 
 
 def load_table(path: Path | str, columns: Iterable[str] | None = None) -> pd.DataFrame:

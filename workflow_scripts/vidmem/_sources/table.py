@@ -18,7 +18,8 @@ import pandas as pd
 from .._base.clip_table import choose_negatives
 from .._base.groups import first_names
 from .._base.identity import hash_text, video_of
-from .._base.store import load_table_parts, save_table_parts, stacked
+from .._base.store import save_table_parts, stacked
+from .._base.table_parts import StoredParts
 from .._search.references import ReferenceShards
 from .stated_items import StatedItems, marked
 
@@ -129,7 +130,7 @@ class Sources:
     @classmethod
     def load(cls, path: Path | str) -> Sources:
         """The sources that `save` has stored. Errors: see load_table."""
-        return cls(load_table_parts(path))
+        return cls(StoredParts(path))
 
     def save(self, path: Path | str) -> None:
         """Store the table as Parquet."""

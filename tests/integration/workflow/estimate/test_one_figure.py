@@ -5,11 +5,11 @@ import yaml
 
 from vidmem._config.completion import complete_config
 from vidmem._models.families.records import family_pipelines, official_call
-from vidmem._workflow.estimate import workload
 from vidmem._workflow.estimate.cost import estimate_audit
 from vidmem._workflow.estimate.output import estimate_record, estimate_text
 from vidmem._workflow.estimate.sizes import size_audit
 from vidmem._workflow.estimate.workload import Span, inversion_calls
+from vidmem._workflow.sizing import counting
 from vidmem._workflow.sizing.sharding import shard_audit
 from vidmem._workflow.sizing.table import cost_table
 from workflow_helpers import ROOT
@@ -93,7 +93,7 @@ def test_a_long_list_is_not_listed(shipped, tmp_path, monkeypatch):
     path = tmp_path / "data/openvid/data/train/OpenVid-1M.csv"
     path.parent.mkdir(parents=True)
     path.write_text("video,caption\n" + "".join(f"{number:06}.mp4,a ball\n" for number in range(150_000)))
-    monkeypatch.delattr(workload, "list_corpus")
+    monkeypatch.delattr(counting, "listed_items")
     sized = size_audit(shipped("video-dit"))
     assert sized.work.corpora["openvid"].clips().high == pytest.approx(150_000, rel=0.01)
     assert sized.unknown == []

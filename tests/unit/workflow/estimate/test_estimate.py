@@ -10,13 +10,13 @@ import yaml
 from estimate_cases import RATES, UNKNOWN, changed, counted_work
 from vidmem._base.store import save_array, save_json
 from vidmem._compat.forwarding.old_estimate import cost_rows, feature_work, gpu_rules, unknown_counts
+from vidmem._compat.forwarding.old_rates import load_rates
 from vidmem._config.completion import complete_config
 from vidmem._workflow.estimate.cost import Cost, Estimate
 from vidmem._workflow.estimate.downloads import download_rows
 from vidmem._workflow.estimate.dry_run import parse_job_stats
 from vidmem._workflow.estimate.output import estimate_record, estimate_text, hours_of
 from vidmem._workflow.estimate.quantities import duration
-from vidmem._workflow.estimate.rates import load_rates
 from vidmem._workflow.estimate.rule_work import Work, network_calls
 from vidmem._workflow.estimate.storage import index_bytes, storage_rows
 from vidmem._workflow.estimate.workload import Span, count_workload

@@ -88,7 +88,7 @@ def test_the_file_of_rates_is_whole(root):
         for rate in load_rates(device):
             assert rate.seconds > 0
             assert rate.source
-    assert find_rate(load_rates("cpu"), "other", "", "job") is not None
+    assert find_rate(load_rates("cpu"), "torch", "", "job") is not None
 
 
 @pytest.mark.parametrize("text", ["devices: {}", "devices: {cpu: {rates: []}}", "devices: {cpu: {source: x, rates: [{a: 1}]}}"])

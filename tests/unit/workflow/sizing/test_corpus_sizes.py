@@ -4,10 +4,12 @@ import io
 import tarfile
 from pathlib import Path
 
+import numpy as np
 import pandas as pd
 import pytest
 
 from sized_audits import films, sized
+from vidmem._workflow.estimate.sizes import size_audit
 from vidmem._workflow.sizing import counting
 
 
@@ -64,3 +66,14 @@ def test_a_damaged_list_is_left_to_the_checks(name):
     Path(name).write_bytes(b"\x00\xff no list")
     assert size_of({"kind": "webvid", "path": name}).origin == "unknown"
     assert sized(films(50, [{"kind": "webvid", "path": name}])).size_of("films").items == 50
+
+
+@pytest.mark.parametrize("n_loose", [0, 2])
+def test_the_images_of_an_array_in_a_folder_count_for_requests_and_estimate_alike(n_loose):
+    Path("data").mkdir()
+    np.save("data/images.npy", np.random.default_rng(0).integers(0, 256, (1500, 16, 16, 3), np.uint8))
+    for name in ("cat", "dog")[:n_loose]:
+        Path(f"data/{name}.png").touch()
+    audit = sized(films(sources=[{"kind": "folder", "path": "data"}]))
+    assert audit.size_of("films")[:3] == size_audit(audit.config).model.audit.size_of("films")[:3]
+    assert audit.size_of("films").images == 1500 + n_loose

@@ -5,10 +5,14 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Mapping, Sequence
 
+import pandas as pd
+
 from ..._base.clip_table import REFERENCE_SPLITS
 from ..._config.audit import MODEL_RULES, Audit
 from ..._config.coverage import is_whole
 from ..._config.schema import Config
+from ..._datasets.layouts import is_still
+from ..._datasets.listing import list_corpus
 from ..._extract.descriptors import DIMENSION, PRESETS
 from ..._metrics.background import GRID
 from ..._metrics.registry import Metric, searched_metrics
@@ -17,12 +21,37 @@ from ..._workflow.estimate.quantities import number
 from ..._workflow.estimate.rates import Rate, evaluation_rate, find_rate, known_rate
 from ..._workflow.estimate.rule_work import Work
 from ..._workflow.estimate.sizes import size_audit
-from ..._workflow.estimate.workload import ClipSet, Span, Workload, region_counts, total
+from ..._workflow.estimate.workload import ClipSet, Corpus, Span, Workload, fault_of, region_counts, total
 from ..._workflow.sizing.costs import CostModel
 from ..._workflow.sizing.table import cost_table
+from ...errors import VidmemError
 
+COUNTED_AT_ONCE = 100
 GUESSED = 10
 """Evaluations a second that releases guessed for a large network on a GPU."""
+
+
+def list_items(corpus: Config) -> pd.DataFrame:
+    """Table Corpus.items of a corpus. The footage itself is not opened.
+
+    Raises:
+        VidmemError: a list or a folder is not there, or cannot be read.
+    """
+    rows = [
+        (item.split, item.copies, item.caption, 1 if corpus["frames"] == 1 or is_still(item) else corpus["frames"])
+        for _, item in list_corpus(corpus["sources"])
+        if not item.problem
+    ]
+    return pd.DataFrame(rows, columns=["split", "copies", "caption", "frames"]).astype({"split": str, "caption": str})
+
+
+def look_at_corpus(name: str, corpus: Config, expected: Mapping[str, int]) -> Corpus:
+    """List a corpus. If its lists are not there, take the number of clips that the configuration expects."""
+    size = tuple(corpus["size"])
+    try:
+        return Corpus(list_items(corpus), None, corpus["frames"], size)
+    except VidmemError as error:
+        return Corpus(None, expected.get(name), corpus["frames"], size, fault_of(name, error))
 
 
 def gpu_rules(config: Config) -> set[str]:

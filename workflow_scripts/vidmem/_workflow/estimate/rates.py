@@ -1,4 +1,4 @@
-"""Rates for estimates: from the file rates.yaml, and better ones from the user's own runs.
+"""Rates for estimates: from sizing/costs.yaml, and better ones from the user's own runs.
 
 A rate says how many seconds a unit of a rule's work takes on a device. It also says how many a job takes before its first unit.
 """
@@ -24,10 +24,9 @@ from ..._base.machine.system import relative
 from ..._config.schema import Config, read_yaml
 from ...errors import VidmemError
 from ..feature_origin import computed_by
-from ..sizing.table import cost_table
+from ..sizing.table import FILE, cost_table, costs_of
 from .workload import Span, frames_made, passes, probe_calls
 
-FILE = Path(__file__).with_name("rates.yaml")
 FEATURE_UNITS = ("clip", "frame", "pair")
 """Units of reading clips, describing frames and computing flow. Rates of these units do not depend on the configured models."""
 OWN_RUN = "own run"
@@ -63,12 +62,12 @@ def load_rates(device: str, path: Path | str = FILE) -> list[Rate]:
 
     Args:
         device: 'cpu' or 'cuda'.
-        path: a file in the form of rates.yaml.
+        path: a file with the section `devices` of costs.yaml.
 
     Raises:
         VidmemError: a file of another form.
     """
-    content = read_yaml(Path(path))
+    content = cost_table() if path == FILE else read_yaml(Path(path))
     try:
         known = content["devices"][device]
         standard = {"variant": "", "start": 0.0, "source": known["source"]}
@@ -301,7 +300,8 @@ def rates_by_class(results: Path, config: Config, device: str) -> dict[str, list
     """
     known = {"cpu": load_rates("cpu"), "gpu": load_rates(device)}
     torch = find_rate(known["gpu"], "torch", "", "job") or known_rate(known["cpu"], "torch")
-    starts = {rate.unit: rate.start for rate in reversed(load_rates("cpu")) if rate.unit in FEATURE_UNITS}
+    rules = ("read_corpus", "describe_frames", "compute_flow")
+    starts = {unit: costs_of(rule).seconds["job"] for unit, rule in zip(FEATURE_UNITS, rules)}
     own = own_rates(results, config["run"], config, starts | {"evaluation": torch.seconds})
     measured_here = device == device_of_run(results / config["run"])
     return {"cpu": own + known["cpu"], "gpu": (own if measured_here else []) + known["gpu"]}

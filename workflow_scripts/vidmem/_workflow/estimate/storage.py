@@ -2,16 +2,13 @@
 
 from __future__ import annotations
 
-import math
-import re
-
 from ..._base.clip_table import REFERENCE_SPLITS
 from ..._config.completion import BACKGROUND_GRID
 from ..._config.schema import Config
 from ..._extract.descriptors import DIMENSION
 from ..._metrics.registry import metric_of
 from ..._models.generation.detector_records import of_every_step
-from ..sizing.quantities import SetSize
+from ..sizing.quantities import ID_BYTES, SetSize, indexed_vector_bytes
 from .sizes import SizedAudit
 from .workload import (
     Span,
@@ -107,15 +104,8 @@ def index_bytes(factory: str, width: int) -> Span:
     >>> index_bytes("Flat", 512).high, index_bytes("OPQ64_448,IVF65536_HNSW32,PQ64x8", 512).high
     (2056, 72)
     """
-    # The index stores an id of 8 bytes with every vector.
-    if product := re.search(r"(?:^|,)PQ(\d+)(?:x(\d+))?", factory):
-        return Span.of(math.ceil(int(product[1]) * int(product[2] or 8) / 8) + 8)
-    if scalar := re.search(r"(?:^|,)SQ(fp16|8|6|4)", factory):
-        bits = {"fp16": 16}.get(scalar[1]) or int(scalar[1])
-        return Span.of(math.ceil(width * bits / 8) + 8)
-    if re.search(r"(?:^|,)Flat$", factory):
-        return Span.of(4 * width + 8)
-    return Span(0, 4 * width + 8)
+    known = indexed_vector_bytes(factory, width)
+    return Span.of(known) if known else Span(0, 4 * width + ID_BYTES)
 
 
 def guidance_rows(config: Config, work: Workload) -> Span:

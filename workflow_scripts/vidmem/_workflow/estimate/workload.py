@@ -17,22 +17,17 @@ from ..._base.clip_table import REFERENCE_SPLITS
 from ..._calibrate.region_controls import REGION_CONTROLS
 from ..._config.coverage import is_whole, searched_corpora
 from ..._config.schema import Config
-from ..._config.sharding import CorpusSize, sharding_of
-from ..._datasets.layouts import is_still
-from ..._datasets.listing import each_item, list_corpus
 from ..._datasets.samples.listing import list_made
 from ..._models.generation.detector_records import asked, probed_steps
 from ..._models.prompts.prompt_lists import load_prompt_list
 from ..._models.signatures import EMBEDDED, FRAMES, call_of, has_true_scale
 from ..._video.regions import region_boxes
 from ...errors import VidmemError
-from ..sizing.counting import measure_corpus
+from ..sizing.counting import LISTED_ITEMS, Count, count_corpus
 from ..sizing.quantities import CONTROLS_PER_CLIP
 
 SPLITS = ("member", "heldout", "image")
 EDITED = CONTROLS_PER_CLIP
-LISTED_ITEMS = 100_000
-"""Rows up to which the lists of a corpus are read. A larger corpus is taken by its approximate size."""
 
 
 @dataclass(frozen=True)
@@ -152,73 +147,23 @@ class Corpus:
         return Span.of(int(groups.clip(upper=each or None).sum()))
 
 
-def list_items(corpus: Config) -> pd.DataFrame:
-    """Table Corpus.items of a corpus. The footage itself is not opened.
-
-    Raises:
-        VidmemError: a list or a folder is not there, or cannot be read.
-    """
-    rows = [
-        (item.split, item.copies, item.caption, 1 if corpus["frames"] == 1 or is_still(item) else corpus["frames"])
-        for _, item in list_corpus(corpus["sources"])
-        if not item.problem
-    ]
-    return pd.DataFrame(rows, columns=["split", "copies", "caption", "frames"]).astype({"split": str, "caption": str})
-
-
-def look_at_corpus(name: str, corpus: Config, expected: Mapping[str, int]) -> Corpus:
-    """List a corpus. If its lists are not there, take the number of clips that the configuration expects."""
-    size = tuple(corpus["size"])
-    try:
-        return Corpus(list_items(corpus), None, corpus["frames"], size)
-    except VidmemError as error:
-        return Corpus(None, expected.get(name), corpus["frames"], size, _fault_of(name, error))
-
-
-def _count_corpus(config: Config, name: str) -> Corpus:
-    """List a corpus. One that is too large for that, or that is not here, is described by its size."""
+def _as_corpus(config: Config, name: str, count: Count) -> Corpus:
     keys = config["corpora"][name]
-    size = sharding_of(config, name).size
-    if size.origin == "unknown":
-        size = measure_corpus(config, name)
-    fraction = min(source.get("fraction", 1) for source in keys["sources"])
-    has_long_lists = size.origin != "estimate" and size.items / fraction > LISTED_ITEMS
-    reason = "" if size.origin == "lists" else _why_unlisted(name, keys)
-    if not has_long_lists and not reason:
-        listed = look_at_corpus(name, keys, {})
-        if listed.is_listed:
-            return listed
-        reason = listed.reason
-    expected = config["estimate"]["clips"].get(name)
-    items = _items_of_size(keys, size) if size.items or size.origin != "unknown" else None
-    return Corpus(items, expected, keys["frames"], tuple(keys["size"]), reason)
+    rows = []
+    for number, group in enumerate(count.groups):
+        caption = f"unknown {number}" if group.caption is None else group.caption
+        rows.append((group.split, group.copies, caption, 1 if group.is_still else keys["frames"], group.items * group.windows))
+    items = pd.DataFrame(rows, columns=["split", "copies", "caption", "frames", "count"]).astype({"split": str, "caption": str})
+    if count.is_exact:
+        items = items.loc[items.index.repeat(items.pop("count").astype(int))].reset_index(drop=True)
+    expected = None if count.is_exact else config["estimate"]["clips"].get(name)
+    reason = fault_of(name, count.error) if count.error else ""
+    return Corpus(None if reason and not rows else items, expected, keys["frames"], tuple(keys["size"]), reason)
 
 
-def _why_unlisted(name: str, corpus: Config) -> str:
-    """What is wrong with the beginning of one of the sources; '' if nothing is."""
-    try:
-        for source in corpus["sources"]:
-            next(each_item([source]))
-    except VidmemError as error:
-        return _fault_of(name, error)
-    return ""
-
-
-def _fault_of(name: str, error: VidmemError) -> str:
+def fault_of(name: str, error: VidmemError) -> str:
+    """Why a corpus cannot be listed, in one line."""
     return f"corpus {name}: {error.expected} expected, {error.got} at {error.where}"
-
-
-def _items_of_size(corpus: Config, size: CorpusSize) -> pd.DataFrame:
-    """Table Corpus.items with a row for the training videos, the training images and the held-out items."""
-    images = min(size.images, size.training)
-    windows = max(source.get("windows", 1) for source in corpus["sources"])
-    image_split = "image" if any(source["split"] == "image" for source in corpus["sources"]) else "member"
-    rows = [
-        ("member", 1, "videos", corpus["frames"], (size.training - images) * windows),
-        (image_split, 1, "images", 1, images),
-        ("heldout", 1, "held out", corpus["frames"] if size.videos else 1, size.heldout),
-    ]
-    return pd.DataFrame(rows, columns=["split", "copies", "caption", "frames", "count"])
 
 
 def count_prompts(name: str, model: Config, corpus: Corpus, expected: Mapping[str, int]) -> Span:
@@ -292,15 +237,17 @@ class Workload:
     sets: Sequence[ClipSet]
 
 
-def count_workload(config: Config) -> Workload:
+def count_workload(config: Config, counts: Mapping[str, Count] | None = None) -> Workload:
     """Count the work of an audit.
 
     Args:
         config: completed configuration.
+        counts: those of its corpora, if the caller has them.
     """
     hints, models = config["estimate"], config["models"]
     used = sorted({*searched_corpora(config), *(entry["corpus"] for entry in config["inversions"].values())})
-    corpora = {name: _count_corpus(config, name) for name in used}
+    counts = counts or {name: count_corpus(config, name, LISTED_ITEMS) for name in used}
+    corpora = {name: _as_corpus(config, name, counts[name]) for name in used}
     prompts = {name: count_prompts(name, model, corpora[model["corpus"]], hints["prompts"]) for name, model in models.items()}
     sets = [clips for name in searched_corpora(config) for clips in _own_sets(config, corpora, name)]
     sets += [_generated(f"generated-{name}", model, prompts[name] * model.get("samples", 1)) for name, model in models.items()]

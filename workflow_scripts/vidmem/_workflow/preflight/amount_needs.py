@@ -5,7 +5,7 @@ from __future__ import annotations
 import importlib.util
 import math
 import re
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -18,8 +18,7 @@ from ..._config.coverage import is_whole
 from ..._config.schema import Config
 from ..._config.sharding import sharding_of
 from ..._datasets.hub_datasets import FETCHED
-from ..._datasets.layouts import is_still
-from ..._datasets.listing import LISTED_FILES, each_item, find_items
+from ..._datasets.listing import LISTED_FILES, find_items
 from ..._datasets.samples.listing import list_made
 from ..._extract.descriptors import DIMENSION
 from ..._metrics.registry import metric_of
@@ -27,14 +26,11 @@ from ..._models.prompts.prompt_lists import load_prompt_list
 from ..._models.signatures import is_unconditional
 from ...errors import VidmemError
 from ..estimate.workload import SPLITS
+from ..sizing.counting import LISTED_ITEMS, Count, count_corpus
 from .needs import Need, correction, in_words
 
 GENERATED = re.compile(r"-s\d+$")
 """End of the ids of generated clips: the number of the sample."""
-COUNTED_AT_ONCE = 100  # listed clips between two looks at whether all wants are met
-ONE_SPLIT = ("webvid", "openvid", "laion")
-"""Layouts whose rows all have the split of their source, so that the first rows stand for a long list."""
-PLENTY = 10**9
 LOOKED_UP_LATER = "the corpus is large, so its clip ids are looked up when the audit starts"
 
 
@@ -117,27 +113,30 @@ def _strange_labels(config: Config, path: str) -> Iterator[Need]:
 
 
 def _wanting(config: Config, corpus: str) -> Iterator[Need]:
-    """Needs of the stages that get too few clips of a corpus. The list is read until all have enough."""
-    # The length of a whole video is not known before it is read.
-    most = config["corpora"][corpus]["frames"]
-    most = 2**20 if most > 1 and is_whole(config) and _of_corpus(config["models"], corpus) else most
-    spec, counts = config["corpora"][corpus], Counter[Kind]()
+    """Needs of the stages that get too few clips of a corpus. An approximate count serves only if half of it is enough."""
     wants = [*_split_wants(config, corpus), *_calibration_wants(config, corpus), *_index_wants(config, corpus),
              *_background_wants(config, corpus)]  # fmt: skip
-    for source in spec["sources"]:
-        before = counts.copy()
-        for number, (_, item) in enumerate(each_item([source])):
-            if number % COUNTED_AT_ONCE == 0 and all(want.have(counts) >= want.least for want in wants):
-                return
-            if number >= LISTED_FILES and source["kind"] in ONE_SPLIT and (seen := counts - before):
-                counts.update(dict.fromkeys(seen, PLENTY))
-                break
-            if not item.problem:
-                counts[Kind(item.split, bool(item.caption.strip()), 1 if most == 1 or is_still(item) else most)] += 1
+    count = count_corpus(config, corpus, LISTED_ITEMS if wants else 0)
+    half = _clips_by_kind(config, corpus, count.times(0.5))
+    if not count.is_exact and not count.error and any(want.have(half) < want.least for want in wants):
+        count = count_corpus(config, corpus, math.inf)
+    if count.error:
+        raise count.error
+    counts = _clips_by_kind(config, corpus, count)
     for want in wants if counts else []:
         if (have := want.have(counts)) < want.least:
             found = f"at least {want.least:,} {want.what} expected, the corpus {corpus} lists {have:,}"
             yield Need("Training data", want.key, "missing", found, want.remedy)
+
+
+def _clips_by_kind(config: Config, corpus: str, count: Count) -> Counter[Kind]:
+    frames = config["corpora"][corpus]["frames"]
+    if frames > 1 and is_whole(config) and _of_corpus(config["models"], corpus):
+        frames = 2**20  # the length of a whole video is not known before it is read
+    clips = defaultdict[Kind, float](float)
+    for group in count.groups:
+        clips[Kind(group.split, bool(group.caption), 1 if group.is_still else frames)] += group.items * group.windows
+    return Counter({kind: int(number) for kind, number in clips.items()})
 
 
 def _counted(splits: Iterable[str], worth: Callable[[Kind], int] = lambda kind: 1) -> Callable[[Counter[Kind]], int]:

@@ -34,6 +34,34 @@ shared:
   load_motion: 6.0e-6  # a flow field, in each scan
   decode: 0.0054  # a megapixel
 
+# Wall seconds of the reference models, and under `torch` of starting a job that loads a model.
+# Rate in estimate/rates.py explains the keys. `python benchmarks/rates.py results/<run>` prints such entries.
+devices:
+  cpu:
+    source: "costs.yaml, cpu: default audit alone on two cores of an AMD EPYC (AVX-512), a core a job, 2026-11-22, commit 2cc8b06"
+    rates:
+      - {of: torch, unit: job, seconds: 9.0}
+      - {of: reference_models/text-to-video, variant: 8x32x32, rule: generate_clips, unit: evaluation, seconds: 0.0407, start: 9.0}
+      - {of: reference_models/text-to-video, variant: 8x32x32, rule: probe_guidance, unit: evaluation, seconds: 0.0146, start: 9.0}
+      - {of: reference_models/text-to-video, variant: 8x32x32, rule: mitigate_clips, unit: evaluation, seconds: 0.0418, start: 9.0}
+      - {of: reference_models/text-to-video, variant: 8x32x32, rule: invert_images, unit: evaluation, seconds: 0.0607, start: 9.0}
+      - {of: reference_models/unconditional-video, variant: 8x32x32, rule: generate_clips, unit: evaluation, seconds: 0.0353, start: 9.0}
+      - {of: reference_models/unconditional-image, variant: 1x32x32, rule: invert_images, unit: evaluation, seconds: 0.00335, start: 9.0}
+      - {of: reference_models/unconditional-image/at-1000, variant: 1x32x32, rule: invert_images, unit: evaluation, seconds: 0.00338, start: 9.0}
+      - {of: reference_models/text-to-image, variant: 1x32x32, rule: invert_images, unit: evaluation, seconds: 0.00189, start: 9.0}
+      - &training
+        of: train_model
+        variant: text-to-video
+        unit: training sample
+        seconds: 0.076
+        source: "costs.yaml, cpu: training.json of the reference models, on one thread"
+      - {<<: *training, variant: unconditional-video, seconds: 0.116}
+      - {<<: *training, variant: text-to-image, seconds: 0.0123}
+      - {<<: *training, variant: unconditional-image, seconds: 0.0135}
+  cuda:
+    source: "costs.yaml, cuda: not measured yet"
+    rates: []
+
 # RuleCosts in table.py explains the keys of a rule. `seconds` and `memory_mb` are sums of terms `factor * factor: rate`.
 # A factor is a quantity of quantities.py, or shared work; `refine` is `describe` with the full preset after a first pass.
 rules:

@@ -265,11 +265,18 @@ class Quantities:
         }
 
 
-def _index_mb(search: Config, vectors: float, dimension: int) -> float:
-    """The size of the configured FAISS index, by its codes and ids."""
-    if product := re.search(r"(?<!O)PQ(\d+)(?:x(\d+))?", search["index"]):
+def indexed_vector_bytes(factory: str, dimension: int) -> int | None:
+    """Bytes of a vector and its id in a FAISS index; None for codes of an unknown size, which are at most those of 'Flat'."""
+    if product := re.search(r"(?<!O)PQ(\d+)(?:x(\d+))?", factory):
         bits = int(product[1]) * int(product[2] or 8)
+    elif scalar := re.search(r"SQ(?:fp|bf)?(\d+)", factory):
+        bits = dimension * int(scalar[1])
+    elif re.search(r"(?:^|,)Flat$", factory):
+        bits = dimension * 32
     else:
-        scalar = re.search(r"SQ(?:fp|bf)?(\d+)", search["index"])
-        bits = dimension * (int(scalar[1]) if scalar else 32)
-    return vectors * (bits / 8 + ID_BYTES) / 1e6
+        return None
+    return math.ceil(bits / 8) + ID_BYTES
+
+
+def _index_mb(search: Config, vectors: float, dimension: int) -> float:
+    return vectors * (indexed_vector_bytes(search["index"], dimension) or 4 * dimension + ID_BYTES) / 1e6

@@ -82,7 +82,7 @@ def _set_keys(config: Config, corpora: Mapping[str, Sharding], sample_shards: in
 
 
 def _shard_corpus(audit: Audit, name: str, fewest: int, is_stated: bool, recorded: Sharding | None) -> Sharding:
-    from .counting import measure_corpus, measure_samples  # a job does without the readers of lists
+    from .measuring import measure_corpus, measure_samples  # a job does without the readers of lists
 
     size = measure_corpus(audit.config, name)
     if size.origin == "unknown" and recorded:  # its features outlive its files

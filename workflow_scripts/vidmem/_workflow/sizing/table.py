@@ -10,6 +10,8 @@ from typing import Any, NamedTuple
 
 import yaml
 
+FILE = Path(__file__).with_name("costs.yaml")
+
 
 class RuleCosts(NamedTuple):
     """The row of a rule. The defaults are those of a small job, such as one that the main process runs itself.
@@ -45,7 +47,7 @@ class RuleCosts(NamedTuple):
 @cache
 def cost_table() -> Mapping[str, Any]:
     """The content of costs.yaml."""
-    text = Path(__file__).with_name("costs.yaml").read_text(encoding="utf-8")
+    text = FILE.read_text(encoding="utf-8")
     # Every job reads it, and the parser in C is ten times as fast.
     return yaml.load(text, yaml.CSafeLoader) if yaml.__with_libyaml__ else yaml.safe_load(text)
 

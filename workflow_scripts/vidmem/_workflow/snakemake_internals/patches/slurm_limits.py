@@ -1,4 +1,4 @@
-"""Jobs that a limit on submitted jobs keeps out of Slurm's queue wait here. The executor alone counts each refusal as a failure.
+"""Jobs wait here while a limit keeps them out of Slurm's queue. The executor alone counts each refusal as a failure.
 
 A limit may belong to a QOS, a partition, an account or a group of users, and other jobs count towards it.
 So no limit is looked up: a refused array is halved until a part fits.

@@ -1,6 +1,7 @@
 """How cost grows with the corpus: fitted exponents, and plans for an exact scan of very many descriptors on several devices.
 
 A plan multiplies counts by rates. The caller states which rates were measured and which are assumed.
+Only programs of releases up to 0.3.0 call this module.
 """
 
 from __future__ import annotations

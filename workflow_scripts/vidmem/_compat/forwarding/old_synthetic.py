@@ -5,6 +5,8 @@ anew at every frame, and part is a random walk. How far the frames of a clip spr
 
 Clips are made in groups of fixed size, and each group has its own random stream. So a descriptor only depends on the seed and
 its position.
+
+Only the benchmarks use this module. It is installed because releases up to 0.3.0 published its names.
 """
 
 from __future__ import annotations

@@ -5,7 +5,7 @@ import math
 import numpy as np
 import pytest
 
-from vidmem._workflow.estimate.scaling import DeviceRates, fit_exponent, plan_scan
+from vidmem._compat.forwarding.old_scaling import DeviceRates, fit_exponent, plan_scan
 from vidmem.errors import VidmemError
 
 RATES = DeviceRates(products=1e12, scores=1e9, loading=1e8, basis="made up")

@@ -1,8 +1,4 @@
-# Measured rates of snakemake estimate: seconds of a job's wall time. An entry has: of (a rule, a model's path, 'torch' for starting a
-# job that loads a model, 'other' for rules without a rate), variant (preset, estimator, frames x height x width), rule (of network
-# evaluations: in which rule they were timed, as a generation also decodes and records), unit, seconds (a unit), start (of a
-# job before its first unit). Print the same of a run of yours: python benchmarks/rates.py results/<run>.
-# The estimate takes the rates of models from here. Those of other rules serve released calls; it takes ../sizing/costs.yaml instead.
+# The rates that releases up to 0.3.0 published. Only their calls read this file; see old_rates.py.
 devices:
   cpu:
     source: "rates.yaml, cpu: default audit alone on two cores of an AMD EPYC (AVX-512), a core a job, 2026-11-22, commit 2cc8b06"

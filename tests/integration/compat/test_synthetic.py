@@ -3,8 +3,7 @@
 import numpy as np
 import pytest
 
-from vidmem._extract.descriptors import normalise
-from vidmem._workflow.estimate.synthetic import (
+from vidmem._compat.forwarding.old_synthetic import (
     GROUP,
     KINDS,
     SHARES,
@@ -17,6 +16,7 @@ from vidmem._workflow.estimate.synthetic import (
     similarity_quantiles,
     write_shards,
 )
+from vidmem._extract.descriptors import normalise
 from vidmem.errors import VidmemError
 
 

@@ -1,0 +1,97 @@
+"""On the pretended GPU both networks get full batches, and give the features of the CPU."""
+
+import threading
+
+import numpy as np
+import pytest
+import torch
+
+import fake_cuda
+from gpu_machine import SmallFlowNetwork
+from long_videos import seconds, write
+from sscd_layout import save_torchscript
+from trainer_folders import folder_source
+from vidmem._base.cache import Cache, using
+from vidmem._datasets.listing import list_corpus
+from vidmem._extract import flow
+from vidmem._extract.descriptors import IMAGENET_MEAN, IMAGENET_STD, PRESETS, load_encoder
+from vidmem._extract.indexing import Describer
+from vidmem._pipeline.extract import extract
+from vidmem._pipeline.listed_videos import training_videos
+from vidmem._pipeline.records import Flow, Settings
+
+PRESET = "sscd-mixup-288"
+
+
+@pytest.fixture
+def calls(tmp_path, monkeypatch, cuda):
+    """The first input of each call of the two networks, by name. All threads have the GPU."""
+    seen = {"sscd": [], "raft": []}
+    run_thread = threading.Thread.run
+
+    def watched(name, network):
+        network.register_forward_pre_hook(lambda _, inputs: seen[name].append(inputs[0]))
+        return network
+
+    def run_with_gpu(thread):
+        with fake_cuda.FakeCuda():
+            run_thread(thread)
+
+    monkeypatch.setattr(threading.Thread, "run", run_with_gpu)
+    monkeypatch.setattr(
+        torch.jit, "load", lambda *at, **how: watched("sscd", fake_cuda.PlacedScript(*at, **how)), raising=False
+    )
+    monkeypatch.setattr(flow, "raft_network", lambda name: watched("raft", SmallFlowNetwork()))
+    return seen
+
+
+@pytest.fixture(scope="module")
+def files(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("batches")
+    torch.manual_seed(0)
+    layers = torch.nn.AvgPool2d(18), torch.nn.GroupNorm(3, 3), torch.nn.Flatten(), torch.nn.Linear(768, 512)
+    save_torchscript(torch.nn.Sequential(*layers), folder / "sscd.pt")
+    torch.save(SmallFlowNetwork().state_dict(), folder / "raft.pt")
+    for name, span in {"a": ("one", 0, 2), "b": ("one", 0, 6), "d": ("two", 0, 3), "e": ("two", 1, 3)}.items():
+        write(folder / f"videos/{name}.mp4", seconds(*span))
+    (folder / "videos/c.mp4").write_bytes(b"damaged")
+    return folder
+
+
+def features_on(device, files, calls):
+    source = folder_source(files / "videos", fps=8, fit="crop")
+    corpus = {"frames": 8, "size": [64, 64], "min_information": 0, "sources": [source]}
+    describe = Describer(PRESET, files / "sscd.pt", device=device, batch=5)
+    describe.of_inputs(np.zeros((1, 288, 288, 3), np.uint8))  # loading describes the plain pictures
+    raft = {"flow": Flow("raft-small", 128), "flow_weights": files / "raft.pt"}
+    settings = Settings(whole=True, size=(64, 64), describe=describe, device=device, threads=3, **raft)
+    for seen in calls.values():
+        seen.clear()
+    found = extract(training_videos(corpus, "own", list_corpus([source]), whole=True), settings)
+    return [(video.descriptors.copy(), video.flows) for _, video in found if video]
+
+
+def test_videos_share_batches_and_keep_their_own_features(files, calls, tmp_path):
+    expected = features_on("cpu", files, calls)
+    assert set(map(len, calls["raft"])) == {1}
+    with using(Cache(tmp_path / "cache")):
+        computed = features_on("cuda", files, calls)
+        assert set(map(len, calls["sscd"][:-1])) == {5}
+        assert min(map(len, calls["raft"])) >= 8
+        cached = features_on("cuda", files, calls)
+        assert calls == {"sscd": [], "raft": []}
+    assert len(expected) == 4
+    for found in (computed, cached):
+        for video, single in zip(found, expected, strict=True):
+            for batched, alone in zip(video, single):
+                assert alone.any()
+                np.testing.assert_allclose(batched, alone, rtol=0.001, atol=1e-4)  # one step of float16
+
+
+@pytest.mark.parametrize(("device", "sizes"), [("cuda", [40]), ("cpu", [16, 16, 8])])
+def test_only_a_cpu_caps_the_batch_and_torch_normalizes_as_numpy_does(files, calls, device, sizes):
+    images = np.random.default_rng(0).integers(0, 256, (40, 288, 288, 3), np.uint8)
+    load_encoder(PRESETS[PRESET], files / "sscd.pt", device=device)(images)
+    assert list(map(len, calls["sscd"])) == sizes
+    given = torch.cat(calls["sscd"]).permute(0, 2, 3, 1).cpu().numpy()
+    np.testing.assert_array_equal(given, (images.astype(np.float32) / 255 - IMAGENET_MEAN) / IMAGENET_STD)
