@@ -1,7 +1,7 @@
 # snakemake --workflow-profile profiles/slurm
 # Fill in the lines marked "yours"; everything else is the same as on a laptop. What happens when: docs/reference/cluster.md.
 executor: slurm
-# Jobs that wait or run at once.
+# Jobs that wait or run at once. If your site allows fewer, the run submits what fits.
 jobs: 10000
 # Jobs of one rule that are ready together, and ask for the same, are a job array.
 slurm-array-jobs: all
@@ -12,7 +12,7 @@ rerun-incomplete: true
 rerun-triggers: [input, mtime, params]
 show-failed-logs: true
 latency-wait: 60
-# A controller that does not answer is asked again for five minutes at least (60 times, 5 s apart), then the run ends.
+# Only with VIDMEM_PATCHES=off: a failed status check is repeated for five minutes (60 times, 5 s apart).
 slurm-status-attempts: 60
 max-status-checks-per-second: 0.2
 slurm-efficiency-report: true

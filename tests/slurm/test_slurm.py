@@ -9,7 +9,6 @@ import pandas as pd
 import pytest
 
 from long_videos import seconds, write
-from slurm_cluster import JOB_HOOK
 from slurm_runs import PROFILE, Run, fill_in_profile
 from vidmem._workflow.sizing.table import costs_of
 from workflow_helpers import SMOKE, changed, exhibits
@@ -21,26 +20,34 @@ CLUSTER_THREADS = [f"{rule}={costs_of(rule).threads[0]}" for rule in (*GPU_RULES
 """For the local run. With other threads, sums round differently."""
 SHARDED = (*SMOKE, "--config", "shards=4", "sample_shards=1")
 SUBMIT_LIMIT = 3
-UNEQUAL_SHARDS = r"""
-[[ $* =~ --target-jobs\ \'?([^\ \']+) ]] && job=${BASH_REMATCH[1]}
-echo "$job" >>started.txt
-exec 9>"running-$job"
-flock --nonblock 9 || echo "$job" >>twice-at-once.txt
-if [[ $job == read_corpus:* ]]; then
-    mkdir slow-shard 2>/dev/null && sleep 40
-    mkdir failed-shard 2>/dev/null && exit 1
-fi
+UNEQUAL_SHARDS = """
+import fcntl, os, sys, time
+
+if "--target-jobs" in sys.orig_argv and "slurm-jobstep" not in sys.orig_argv:
+    job = sys.orig_argv[sys.orig_argv.index("--target-jobs") + 1]
+    mark = open(f"started-{job}", "w")
+    try:
+        fcntl.flock(mark, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        open("twice-at-once.txt", "w").close()
+    if job.startswith("read_corpus:") and "SLURM_ARRAY_TASK_ID" in os.environ:
+        if os.environ["SLURM_ARRAY_TASK_ID"] == "1":
+            time.sleep(40)
+        elif not os.path.exists("has-failed"):
+            os.mkdir("has-failed")
+            os._exit(1)
 """
-"""The first shard that starts is slow, and the second fails meanwhile."""
+"""Runs in the process that does a job's work. The first task of an array is slow, and the last one fails meanwhile."""
 
 
 @pytest.fixture(scope="module")
 def audited(cluster, project):
     """The whole smoke audit through Slurm, with fewer places in the queue than shards. One job fails, and one is cancelled."""
     folder = project()
-    (folder / JOB_HOOK).write_text(UNEQUAL_SHARDS)
+    (folder / "in-jobs").mkdir()
+    (folder / "in-jobs/sitecustomize.py").write_text(UNEQUAL_SHARDS)
     with cluster.submit_limit(SUBMIT_LIMIT):
-        run = Run(cluster, folder, *SHARDED)
+        run = Run(cluster, folder, *SHARDED, PYTHONPATH=str(folder / "in-jobs"))
         victim = run.wait_for_job("generate_clips")
         cluster.ask("scancel", victim["id"])
         assert run.wait() == 0, run.text()[-6000:]
@@ -57,7 +64,7 @@ def test_the_audit_has_the_same_bytes_as_on_a_laptop(audited, project, run):
 
 def test_only_the_failed_and_the_cancelled_job_run_again_and_none_is_left(audited):
     folder, _, jobs, printed = audited
-    started = set((folder / "started.txt").read_text().split())
+    started = list(folder.glob("started-*"))
     assert Counter(job["state"] for job in jobs) == {"COMPLETED": len(started), "FAILED": 1, "CANCELLED": 1}
     assert not (folder / "twice-at-once.txt").exists()
     assert printed.count("Trying to restart") == 2

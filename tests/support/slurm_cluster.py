@@ -26,8 +26,6 @@ COLUMNS = {
     "run": "Name",
 }
 GPUS = 4
-JOB_HOOK = "before-srun.sh"
-"""A test may put this script into its working folder. Each job runs it before its work."""
 CONF = """
 ClusterName=vidmem
 SlurmctldHost={host}(127.0.0.1)
@@ -106,8 +104,7 @@ class Cluster:
         self._configure()
         # The executor hides SLURM_CONF from its inner srun; a site has /etc/slurm/slurm.conf instead.
         wrapper = folder / "bin/srun"
-        hook = f"[ -e {JOB_HOOK} ] && . ./{JOB_HOOK}"
-        wrapper.write_text(f'#!/bin/bash\n{hook}\nSLURM_CONF={folder}/slurm.conf exec {shutil.which("srun")} "$@"\n')
+        wrapper.write_text(f'#!/bin/sh\nSLURM_CONF={folder}/slurm.conf exec {shutil.which("srun")} "$@"\n')
         wrapper.chmod(0o755)
         self.environment = {
             "SLURM_CONF": str(folder / "slurm.conf"),

@@ -37,6 +37,8 @@ def calls(tmp_path, monkeypatch, cuda):
         with fake_cuda.FakeCuda():
             run_thread(thread)
 
+    # To a random network, many frames look like the plain pictures, and would get zeros.
+    monkeypatch.setattr("vidmem._extract.indexing.without_plain", lambda descriptors, *_: descriptors)
     monkeypatch.setattr(threading.Thread, "run", run_with_gpu)
     monkeypatch.setattr(
         torch.jit, "load", lambda *at, **how: watched("sscd", fake_cuda.PlacedScript(*at, **how)), raising=False

@@ -33,7 +33,8 @@ def test_packages_follow_the_configuration(audit, monkeypatch):
     find = machine_needs.importlib.util.find_spec
     monkeypatch.setattr(machine_needs.importlib.util, "find_spec", lambda name: None if name in hidden else find(name))
     rows = audit("Packages", flow={"estimator": "raft-small"}, net={"offload": "model"})
-    assert {need.remedy for need in rows if need.state == "missing"} == {"pip install torchvision", "pip install accelerate"}
+    keeping_torch = f"pip install torchvision torch=={machine_needs._version('torch').partition('+')[0]}"
+    assert {need.remedy for need in rows if need.state == "missing"} == {keeping_torch, "pip install accelerate"}
     rows = audit("Packages", net={"pipeline": "WanPipeline"})
     assert {need.name for need in rows if need.state == "missing"} == {"accelerate"}
 

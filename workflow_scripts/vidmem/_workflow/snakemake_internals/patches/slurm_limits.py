@@ -32,6 +32,7 @@ Submit = Callable[[Any, Sequence[Any]], None]
 
 @patch(
     uses={
+        "snakemake.workflow:Workflow": ["executor_settings"],
         "snakemake_executor_plugin_slurm:Executor": [
             "_job_submission_executor",
             "_report_job_error_threadsafe(self, job_info, msg)",

@@ -24,6 +24,7 @@ PAUSE_GROWTH = 1.25
 
 @patch(
     uses={
+        "snakemake.workflow:Workflow": ["executor_settings"],
         "snakemake_executor_plugin_slurm:Executor": [
             "_submitted_job_clusters",
             "check_active_jobs(self, active_jobs)",
