@@ -1,8 +1,6 @@
 """What the rules of fetch.smk take: functions of their wildcards."""
 
-from pathlib import Path
-
-from vidmem._models.saved_files import digest_folder, digest_model, variant_mark
+from vidmem._models.saved_files import digest_folder, digest_model
 
 
 def given_weights(wildcards):
@@ -46,9 +44,7 @@ def model_revision(wildcards):
 
 def digest_saved(wildcards):
     """Digest of the files of a model; '' for a model that the run makes, whose record is an input of the rule."""
-    model = audit.model(wildcards.model)
-    record = Path(audit.root, "models", f"{wildcards.model}.json")
     try:
-        return "" if converted_files(wildcards) else digest_model(model) + variant_mark(model, record)
+        return "" if converted_files(wildcards) else digest_model(audit.model(wildcards.model))
     except VidmemError:  # the job, or the check before it, says what is wrong with the files
         return ""

@@ -1,6 +1,8 @@
 """The queue of a real Slurm: jobs side by side, hundreds of jobs, a dead controller, and a held job."""
 
+import re
 import shutil
+import signal
 from collections import Counter
 from pathlib import Path
 
@@ -114,6 +116,24 @@ def test_a_task_is_tried_again_only_if_slurm_will_not_run_it(cluster, root, tmp_
     assert states()["COMPLETED"] == 5
     assert run.text().count("Trying to restart") == 3
     assert f"SLURM job {requeued} has ended" not in run.text()
+
+
+def test_accounting_tells_the_end_of_tasks_that_the_controller_has_forgotten(cluster, root, tmp_path):
+    (tmp_path / "pause").touch()
+    with cluster.forgetful():
+        run = start_many(cluster, root, tmp_path, 4)
+        wait_for(lambda: [job["state"] for job in run.jobs()] == ["RUNNING"] * 4, "four tasks", 120)
+        last = max(job["id"] for job in run.jobs())
+        run.process.send_signal(signal.SIGSTOP)
+        try:
+            cluster.ask("scancel", last)
+            wait_for(lambda: cluster.ask("squeue", "-h", "-j", last, "-o", "%T") in ("", "CANCELLED"), "its end", 60)
+            (tmp_path / "pause").unlink()
+            wait_for(lambda: not run.jobs(), "the controller to forget them", 180)
+        finally:
+            run.process.send_signal(signal.SIGCONT)
+        assert run.wait() == 0, run.text()[-6000:]
+    assert set(re.findall(r"SLURM job (\S+) has ended as (\w+)", run.text())) == {(last, "CANCELLED")}
 
 
 def without(smoke, folder: Path, model: str) -> str:

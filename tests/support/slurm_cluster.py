@@ -168,6 +168,19 @@ class Cluster:
         finally:
             self.ask(*change, "MaxSubmitJobsPerUser=-1")
 
+    @contextmanager
+    def forgetful(self) -> Iterator[None]:
+        """The controller forgets a job soon after its end. Otherwise it keeps all, so that `jobs` can list them."""
+        conf = self.folder / "slurm.conf"
+        usual = conf.read_text()
+        conf.write_text(usual.replace("MinJobAge=86400", "MinJobAge=2"))
+        self.ask("scontrol", "reconfigure")
+        try:
+            yield
+        finally:
+            conf.write_text(usual)
+            self.ask("scontrol", "reconfigure")
+
     def wait_until_ready(self) -> None:
         wait_for(lambda: self.ask("sinfo", "-h", "-o", "%t") in ("idle", "mix", "alloc"), f"slurm; logs in {self.folder}")
 

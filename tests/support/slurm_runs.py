@@ -32,11 +32,12 @@ class Run:
     def __init__(self, cluster, folder: Path, *arguments: str, **environment: str) -> None:
         self.cluster = cluster
         fill_in_profile(cluster, folder)
+        cache = {"VIDMEM_CACHE": str(folder / "cache")}  # other tests turn it off, but users' jobs share one
         self.log = folder / "run.log"
         with open(self.log, "w") as log:
             self.process = subprocess.Popen(
                 [sys.executable, "-m", "snakemake", *PROFILE, *arguments],
-                cwd=folder, stdout=log, stderr=log, env=os.environ | cluster.environment | environment,
+                cwd=folder, stdout=log, stderr=log, env=os.environ | cluster.environment | cache | environment,
             )  # fmt: skip
 
     def wait_for_job(self, rule: str, limit_s: float = 1200) -> dict[str, str]:

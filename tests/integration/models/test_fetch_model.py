@@ -14,7 +14,8 @@ from refusals import refused
 from vidmem._models.download import download
 from vidmem._models.fingerprint import model_fingerprint
 from vidmem._models.pipeline_classes import pipeline_class
-from vidmem._models.saved_files import lacking_files, variant_mark
+from vidmem._models.saved_files import digest_model, lacking_files
+from vidmem._workflow.reruns.records import RECORD_CHECKS
 from vidmem.errors import VidmemError
 
 INDEX = {"_class_name": "P", "unet": ["diffusers", "U"], "scheduler": ["diffusers", "S"], "safety_checker": [None, None]}
@@ -144,15 +145,19 @@ def test_only_the_weights_that_are_loaded_are_fetched(variant, unet, text, tmp_p
 
 
 def test_another_variant_is_fetched_unless_a_release_has_fetched_all(tmp_path, monkeypatch):
-    def marks():
-        return [variant_mark({"path": "org/net", "variant": variant}, tmp_path / "net.json") for variant in (None, "fp16")]
+    place = {"path": "org/net", "revision": "0" * 40}
+    record = tmp_path / "net.json"
+    job = SimpleNamespace(output=[record], wildcards=SimpleNamespace(model="net"), params=place)
+
+    def holds(variant):
+        return RECORD_CHECKS["fetch_model"](SimpleNamespace(model=lambda _: place | {"variant": variant}), job)
 
     serve(VARIANTS, tmp_path, monkeypatch)
-    plain, half = marks()
-    fetch_model.fetch_model("org/net", "0" * 40, {}, tmp_path / "net.json", None)
-    assert marks() == [plain, half] != [half, plain]
-    fetch_model.fetch_model("org/net", "0" * 40, {}, tmp_path / "net.json")
-    assert (marks(), len([*tmp_path.rglob("*.safetensors")])) == (["", ""], 5)
+    fetch_model.fetch_model(*place.values(), {}, record, "fp16")
+    assert digest_model(place | {"variant": "fp16"}) != digest_model(place | {"variant": None})
+    assert (holds("fp16"), holds(None)) == (True, False)
+    record.write_text(json.dumps(place | {"files": {}}))
+    assert (holds("fp16"), holds(None)) == (True, True)
 
 
 def test_a_diffusers_without_modelscopes_pipeline_is_told_which_version_has_it(monkeypatch):

@@ -82,3 +82,12 @@ def test_a_damaged_or_lost_record_does_not_make_a_new_run_a_released_one():
     refused(lambda: start("paper-video", "new"), "cannot be read")
     protocol_file("new").unlink()
     assert start("paper-video", "new")[1] == []
+
+
+@pytest.mark.parametrize(("stored", "is_tiled"), [(None, True), ({}, False), ({"vae": {"tiling": True}}, True)])
+def test_cogvideox_goes_on_as_its_stored_samples_were_decoded(stored, is_tiled):
+    if stored is not None:
+        save_table("results/mine/data/generated-cogvideox/0.clips.parquet", pd.DataFrame({"provenance": [json.dumps(stored)]}))
+    for _ in range(2):
+        config, notices = start("video-dit", "mine")
+        assert ("vae" in config["models"]["cogvideox"], not notices) == (is_tiled, is_tiled)

@@ -24,7 +24,7 @@ def site(monkeypatch):
             executor._report_job_error_threadsafe(job, f"{site.reason}\n{POLICY}\nsbatch --wrap={'x' * 100_000}")
 
     def add(partition, names):
-        backlog.add([SimpleNamespace(name=name, resources={"slurm_partition": partition}) for name in names])
+        backlog.add([SimpleNamespace(name=name, attempt=1, resources={"slurm_partition": partition}) for name in names])
 
     monkeypatch.setattr(slurm_limits.threading, "Timer", lambda _, resume: site.timers.append(resume) or Mock())
     monkeypatch.setattr(slurm_limits, "has_no_jobs", lambda: not site.taken)

@@ -34,6 +34,7 @@ def states_with(monkeypatch, squeue, sacct, warn=print):
         ("", "5_[2-4]|CANCELLED by 1000", "CANCELLED", "CANCELLED"),
         ("", "5_[1-9:2]|CANCELLED by 1000", None, "LOST"),
         ("", "5_2|RUNNING", None, None),
+        ("5_1|RUNNING", "5_[2-4]|PENDING", None, "LOST"),
         ("", "", None, "LOST"),
         ("", DISABLED, None, "LOST"),
         ("", DOWN, None, None),

@@ -91,7 +91,7 @@ def is_released_model(now: Model, before: Model) -> bool:
     A verdict does not state how samples were generated. So equal weights count only if no common prompt is newly memorized.
     """
     has_equal_samples = any(now.get(key, "") == before.get(key) for key in ("samples_sha256", "generated_sha256"))
-    has_equal_weights = any(_hashes(now).values()) and _hashes(now) == _hashes(before)
+    has_equal_weights = any(_hashes(now).values()) and _hashes(now) == _fetched_today(_hashes(before), now)
     known = _memorized_prompts(before) | {*(before["replayed"] or {}).get("content", ())}
     return has_equal_samples or (has_equal_weights and (_memorized_prompts(now) - known).isdisjoint(before["prompts"] or ()))
 
@@ -109,6 +109,16 @@ def _hashes(model: Model) -> dict[str, Any]:
     """The hashes of a model's files, and of those of its adapters and other parts."""
     record = model.get("model", {})
     return {name: part.get("files") for name, part in {"": record, **record.get("components", {})}.items()}
+
+
+def _fetched_today(older: Mapping[str, Any], now: Model) -> dict[str, Any]:
+    """Older hashes without the files of a repository that are no longer fetched: releases took every variant of its weights."""
+    record = now.get("model", {})
+    kept = dict(older)
+    for name, part in {"": record, **record.get("components", {})}.items():
+        if part.get("revision") and older.get(name):
+            kept[name] = {file: digest for file, digest in older[name].items() if file in part["files"]}
+    return kept
 
 
 def _memorized_prompts(model: Model) -> set[str]:

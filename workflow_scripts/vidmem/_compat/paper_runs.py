@@ -1,4 +1,4 @@
-"""Stored runs of configs/paper-video.yaml and paper-video-part.yaml from releases up to 0.6.0.
+"""Stored runs of configs/paper-video.yaml, paper-video-part.yaml and video-dit.yaml from releases up to 0.6.0.
 
 These files now have other prompts, models and searches, which would replace thousands of GPU hours. So a run that a release
 began goes on with the former values. Such a run has data, but no record of its protocol. Any start that makes data writes the
@@ -8,6 +8,7 @@ record before its first job, so that cluster jobs and later starts decide in the
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from copy import deepcopy
 from pathlib import Path
 from typing import Any
@@ -37,12 +38,15 @@ def protocol_of(config: Mapping[str, Any], files: Iterable[tuple[Path | None, Ma
 
     Returns:
         `released`: whether a release began the run. If so, also which of the changed `models` it has, and its `ramvid_samples`.
+        For video-dit.yaml only `untiled` counts: whether a release has decoded CogVideoX's samples without tiling.
 
     Raises:
         VidmemError: the record is damaged.
     """
     names = [config.get("run"), *(name for path, content in files for name in (path and path.stem, content.get("run")))]
     file = protocol_file(str(config.get("run")))
+    if "video-dit" in names:
+        return read_object(file) or {"released": False, "untiled": _has_untiled_samples(file.parent / "generated-cogvideox")}
     if not any(name in _SHIPPED for name in names):
         return {"released": False} if _ranked_by_duplicates(config) else {}
     if recorded := read_object(file):
@@ -60,6 +64,11 @@ def protocol_of(config: Mapping[str, Any], files: Iterable[tuple[Path | None, Ma
 
 def keep_released_protocol(config: dict[str, Any], protocol: Mapping[str, Any]) -> list[str]:
     """Give the configuration of a release's run its former values, in place. Return a notice if that changes anything."""
+    if protocol.get("untiled") and section(config, "models", "cogvideox", "vae") == {"tiling": True}:
+        del config["models"]["cogvideox"]["vae"]
+        return [
+            f"An earlier release began results/{config['run']}, so CogVideoX keeps its samples, and decodes without tiling."
+        ]
     if not protocol.get("released"):
         return []
     kept = []
@@ -105,6 +114,16 @@ def _former_models(models: Mapping[str, Any], stored: list[str]) -> dict[str, An
             on_laion = model | {"label": f"{model.get('label', name)}, LAION prompts", "prompts": laion}
             former.setdefault(f"{name}-laion", deepcopy(on_laion))
     return former
+
+
+def _has_untiled_samples(folder: Path) -> bool:
+    for table in folder.glob("*.clips.parquet"):
+        from pyarrow import parquet
+
+        with suppress(OSError, ValueError):  # the checks of the results report damage
+            if rows := parquet.read_table(table, columns=["provenance"]).column(0).to_pylist():
+                return not any('"tiling": true' in row for row in rows)
+    return False
 
 
 def _stored_samples(prompts: Path) -> int:

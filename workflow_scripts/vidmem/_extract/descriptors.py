@@ -169,7 +169,7 @@ def _load_torchscript(weights: Path | str, preset: Preset, device: str) -> Encod
 
     def encode(images: np.ndarray) -> np.ndarray:
         with torch.inference_mode():
-            scaled = (torch.from_numpy(np.require(images, requirements="CW")).to(device).float() / 255 - mean) / std
+            scaled = (torch.from_numpy(np.require(images, requirements=["C", "W"])).to(device).float() / 255 - mean) / std
             return network(scaled.permute(0, 3, 1, 2)).float().cpu().numpy()
 
     return encode

@@ -16,7 +16,7 @@ from huggingface_hub.errors import HfHubHTTPError
 from .._config.model_locations import check_place, hub_repository
 from ..errors import VidmemError
 from .fingerprint import BASE_PARTS, model_fingerprint, part_fingerprint
-from .saved_files import EVERY_VARIANT, WEIGHTS, subfolders_of, variants_of, weight_files
+from .saved_files import WEIGHTS, subfolders_of, variants_of, weight_files
 from .saved_index import CLASSIC, MODULAR, OWN_BLOCKS, index_file
 
 UNUSED = ["*.bin", "*.ckpt", "*.msgpack", "*.onnx", "*.pb"]
@@ -92,7 +92,7 @@ def download(repository: str, revision: str | None, wanted: list[str] | None = N
 
     Args:
         wanted: patterns of the files to download; None for the components and the code.
-        variant: of the components' weights, such as 'fp16'; None for the plain ones, or EVERY_VARIANT.
+        variant: of the components' weights, such as 'fp16'; None for the plain ones.
 
     Raises:
         VidmemError: no revision is given, or the hub reports an error.
@@ -111,12 +111,11 @@ def download(repository: str, revision: str | None, wanted: list[str] | None = N
         return folder if apart else _with_weights(repository, revision, AT_THE_TOP, {"": variant})
 
 
-def _with_weights(repository: str, revision: str, patterns: list[str] | None, variants: Mapping[str, str | None]) -> Path:
+def _with_weights(repository: str, revision: str, patterns: list[str] | None, homes: Mapping[str, str | None]) -> Path:
     """Download some files, but of the weights in some folders, such as 'unet/', only the variant that is loaded.
 
     Whether a component has a variant shows only once that was asked for. If it has not, the plain weights follow.
     """
-    homes = {home: variant for home, variant in variants.items() if variant != EVERY_VARIANT}
     folder = _snapshot(repository, revision, patterns, [f"{home}{stem}[.-]*safetensors" for home in homes for stem in WEIGHTS])
     if whole := [f"{home}{stem}.{variant}.safetensors" for home, variant in homes.items() if variant for stem in WEIGHTS]:
         _snapshot(repository, revision, whole)

@@ -30,8 +30,6 @@ ALONE = ("pytorch_lora_weights", "adapter_model", "learned_embeds", "model")
 """Names, without their suffix, of weights that lie in a folder alone: adapters, words, and the state of a training."""
 ATTACHED = (".base_layer.", ".lora_A.", ".lora_B.")
 """Parts of the names of weights that were saved while an adapter was attached."""
-EVERY_VARIANT = "*"
-VARIANT_MARK = " fetched as "
 AGAIN = "fetch or copy it again"
 LONGEST_HEADER = 100_000_000  # bytes; the limit of the safetensors format
 
@@ -157,16 +155,6 @@ def variants_of(folder: Path) -> dict[str, str | None]:
     return {listed.subfolder: listed.variant for listed in _listed(folder).values()}
 
 
-def variant_mark(model: Mapping, record: Path) -> str:
-    """What makes the fetch stage run again when a model of the hub gets another variant.
-
-    It is '' for a folder, and for a record that names no variant: up to 0.6.0, every variant was fetched.
-    """
-    if not hub_repository(model["path"]) or (record.is_file() and "variant" not in _read_json(record)):
-        return ""
-    return f"{VARIANT_MARK}{model['variant']}"
-
-
 def _listed(folder: Path) -> dict[str, Listed]:
     return listed_components(_read_json(index_file(folder)))
 
@@ -284,10 +272,11 @@ def digest_model(model: Mapping) -> str:
     """Digest of the names, sizes and times of the files of a model and of its components that lie in other folders.
 
     Args:
-        model: a model of the configuration, of which path and the parts in other places are read.
+        model: a model of the configuration, of which path, variant and the parts in other places are read.
     """
     elsewhere = [f"{name} {_told(place)} {_digest(part_files(place))}" for name, place in sorted(parts_of(model).items())]
-    return " ".join([digest_folder(model["path"]), *elsewhere])
+    fetched = [model["variant"]] if model.get("variant") and hub_repository(model["path"]) else []
+    return " ".join([digest_folder(model["path"]), *elsewhere, *fetched])
 
 
 def _told(place: Mapping) -> str:

@@ -16,7 +16,7 @@ from .slurm import ask_slurm
 
 COMPLETED = "COMPLETED"
 LOST = "LOST"
-"""Our state for a job that Slurm has no record of, such as a task that was cancelled while it waited in an array."""
+"""Our state for a job whose end Slurm has no record of, such as a task that was cancelled while it waited in an array."""
 LOST_AFTER_S = 300
 """Seconds that accounting gets to list a job."""
 MAY_BE_REQUEUED = {"NODE_FAIL", "PREEMPTED"}
@@ -31,6 +31,7 @@ class JobStates:
         self._warn = warn
         self._told: set[str] = set()
         self._began = datetime.now() - timedelta(days=1)
+        self._seen: set[str] = set()
         self._unlisted_since: dict[str, float] = {}
 
     def ended(self, numbers: Collection[str], all_clusters: bool = False) -> dict[str, str]:
@@ -42,7 +43,11 @@ class JobStates:
         if queued is None:
             states = {number: state for number, state in states.items() if state not in MAY_BE_REQUEUED}
         elif accounted is not None:
-            states |= dict.fromkeys(self._lost([number for number in numbers if number not in states]), LOST)
+            # Accounting may never hear of the end of a job. But one that this controller never had may run on another cluster.
+            self._seen.update(map(_array_of, queued))
+            unclear = [number for number in numbers if number not in queued and states.get(number) not in ENDED]
+            gone = [number for number in unclear if number not in states or _array_of(number) in self._seen]
+            states |= dict.fromkeys(self._lost(gone), LOST)
         return {number: states[number] for number in numbers if states.get(number) in ENDED}
 
     def _lost(self, unlisted: Collection[str]) -> list[str]:
@@ -77,6 +82,10 @@ def parse_states(text: str) -> dict[str, str]:
     rows = re.findall(r"^\s*(\d[^|\s]*)\s*\|\s*([A-Z_]+)", text, re.MULTILINE)
     in_ranges = {task: state for number, state in rows if "[" in number for task in _tasks_of(number)}
     return in_ranges | {number: state for number, state in rows if "[" not in number}
+
+
+def _array_of(number: str) -> str:
+    return number.partition("_")[0]
 
 
 def _tasks_of(folded: str) -> Iterator[str]:

@@ -77,3 +77,14 @@ def test_the_images_of_an_array_in_a_folder_count_for_requests_and_estimate_alik
     audit = sized(films(sources=[{"kind": "folder", "path": "data"}]))
     assert audit.size_of("films")[:3] == size_audit(audit.config).model.audit.size_of("films")[:3]
     assert audit.size_of("films").images == 1500 + n_loose
+
+
+@pytest.mark.parametrize("videos", [(0, 8, 0, 8), (4, 4, 4, 4)])
+def test_failed_downloads_do_not_count_wherever_they_lie(monkeypatch, videos):
+    monkeypatch.setattr(counting, "FIRST_ITEMS", 3)
+    Path("tars").mkdir()
+    for number, good in enumerate(videos):
+        with tarfile.open(f"tars/{number}.tar", "w") as tar:
+            for key in range(8):
+                tar.addfile(tarfile.TarInfo(f"{key}.{'mp4' if key < good else 'txt'}"))
+    assert size_of({"kind": "webdataset", "path": "tars"}).items == 16

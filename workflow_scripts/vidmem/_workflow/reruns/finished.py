@@ -14,6 +14,7 @@ from typing import Any
 from ..._compat.parameters import earlier_parameters, with_valid_recipes
 from ...errors import VidmemError
 from ..run.context import Run
+from ..run.rule_groups import READING
 from ..snakemake_internals.plan import Job, Plan
 from .records import RECORD_CHECKS
 
@@ -79,6 +80,9 @@ def wordings(run: Run, job: Job, recorded: Collection[str] = ()) -> Iterator[dic
     stated = dict(job.params.items())
     yield stated
     yield from with_valid_recipes(job.rule_name, stated)
+    if job.rule_name in READING and (released := _released_tar_shards(run, job.wildcards.corpus)):
+        reworded = stated | {"listed": released[int(job.wildcards.shard)]}
+        yield from (reworded, *with_valid_recipes(job.rule_name, reworded))
     earlier = earlier_parameters(job.rule_name, stated)
     if earlier is None or (recorded and "code" in earlier and repr(earlier["code"]) not in recorded):
         return
@@ -98,6 +102,22 @@ def _former_digests(run: Run, job: Job) -> dict[str, str]:
     if job.rule_name in ("read_corpus", "read_features"):
         return {"listed": _former_shards(run, job.wildcards.corpus)[int(job.wildcards.shard)]}
     return {}
+
+
+@cache
+def _released_tar_shards(run: Run, corpus: str) -> list[str]:
+    """Digests of the shards of a corpus in tars, with its failed downloads listed as by 0.6.0; none for another corpus."""
+    sources = run.config["corpora"][corpus]["sources"]
+    if all(source["kind"] != "webdataset" for source in sources):
+        return []
+    from ..._datasets.formats.webdataset import AS_RELEASED
+    from ..._datasets.kept_listing import KeptListing
+
+    sources = [source if source["repository"] else source | {AS_RELEASED: True} for source in sources]
+    try:
+        return KeptListing(f"{run.audit.root}/lists/{corpus}.released", sources, run.audit.shard_count(corpus)).digests()
+    except VidmemError:  # the job says what is wrong with the files
+        return []
 
 
 @cache

@@ -19,10 +19,12 @@ def _same_model(audit: Audit, job: Job) -> bool:
     from ..._models.fingerprint import model_fingerprint, part_fingerprint
 
     record = read_object(Path(job.output[0]))
-    parts = parts_of(audit.model(job.wildcards.model))
+    model = audit.model(job.wildcards.model)
+    parts = parts_of(model)
     recorded = record.get("components", {})
     return (
         parts.keys() == recorded.keys()
+        and record.get("variant", model["variant"]) == model["variant"]  # up to 0.6.0, every variant was fetched
         and all(
             recorded[name].get("weight_name") == part["weight_name"] for name, part in parts.items() if "weight_name" in part
         )

@@ -9,7 +9,6 @@ from __future__ import annotations
 import os
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
-from itertools import chain, islice, takewhile
 from pathlib import Path
 from statistics import fmean
 from typing import NamedTuple
@@ -155,15 +154,33 @@ def _count_cheaply(source: Config) -> tuple[Count, float]:
     if source["kind"] in ("folder", "images", "ucf101") and (count := count_by_names(source)):
         return count, count.items
     items = layout.items(source)
-    first = list(islice(items, FIRST_ITEMS))
-    if len(first) < FIRST_ITEMS or not (layout.columns or layout.container or source["kind"] == "list"):
-        count = count_listed(chain(first, items), windows)
+    if not (layout.columns or layout.container or source["kind"] == "list"):
+        count = count_listed(items, windows)
         return count, count.items
-    rows = max(len(first), _count_items(source, first, items))
-    return count_listed(first, windows).times(rows / len(first)), rows
+    first, is_whole = _first_items(
+        items, in_whole_files=bool(layout.container) and source["kind"] not in ("parquet", "cifar10")
+    )
+    count = count_listed(first, windows)
+    if is_whole:
+        return count, len(first)
+    rows = max(len(first), _count_items(source, first))
+    return count.times(rows / len(first)), rows
 
 
-def _count_items(source: Config, first: Sequence[Item], others: Iterator[Item]) -> float:
+def _first_items(items: Iterable[Item], in_whole_files: bool) -> tuple[list[Item], bool]:
+    """The beginning of a listing with FIRST_ITEMS usable items, and whether that is all of it."""
+    first = list[Item]()
+    usable = 0
+    for item in items:
+        has_enough = usable >= FIRST_ITEMS or len(first) >= LISTED_ITEMS
+        if has_enough and not (in_whole_files and item.place.file == first[-1].place.file):
+            return first, False
+        first.append(item)
+        usable += not item.problem
+    return first, True
+
+
+def _count_items(source: Config, first: Sequence[Item]) -> float:
     """The number of items of a source that has more than the first ones."""
     layout = LAYOUTS[source["kind"]]
     if layout.columns or not layout.container:
@@ -174,12 +191,11 @@ def _count_items(source: Config, first: Sequence[Item], others: Iterator[Item]) 
     if source["kind"] == "cifar10":
         return _total_bytes(files) / CIFAR_RECORD_BYTES
     opened = {item.place.file for item in first}
-    count = len(first) + sum(1 for _ in takewhile(lambda item: item.place.file in opened, others))
-    return count * _total_bytes(files) / max(1, _total_bytes([Path(file) for file in opened]))
+    return len(first) * _total_bytes(files) / max(1, _total_bytes([Path(file) for file in opened]))
 
 
 def count_by_names(source: Config) -> Count | None:
-    """Count a whole folder by the endings of its files; None if it has archives, arrays or much else that may hold items."""
+    """Count a whole folder by the endings of its files; None if much of it may lie in archives, arrays or other files."""
     if "only" in source or not os.path.isdir(source["path"]):
         return None
     videos, others = list[str](), list[str]()
@@ -190,12 +206,13 @@ def count_by_names(source: Config) -> Count | None:
             images += 1
         elif ending in VIDEO_SUFFIXES:
             videos.append(file)
-        elif is_packed(file):
-            return None
-        else:
+        elif ending not in (".txt", ".json"):
             others.append(file)
     items = len(videos) + images
-    if not items or (items < FIRST_ITEMS and sampled_bytes(others, len(others)) > SMALL_BYTES):
+    packed = [file for file in others if is_packed(file)]
+    if items < FIRST_ITEMS and (not items or packed or sampled_bytes(others, len(others)) > SMALL_BYTES):
+        return None
+    if sampled_bytes(packed, len(packed)) > items * CIFAR_RECORD_BYTES:  # they could hold more tiny images than lie loose
         return None
     groups = [Group(len(videos), source["split"], False, source.get("windows", 1)), Group(images, source["split"], True)]
     return Count(groups, [make_item(source, "example", file) for file in spread(videos, SAMPLED_FILES)])

@@ -81,11 +81,12 @@ class Backlog:
         self._told: set[str] = set()
 
     def add(self, jobs: Sequence[Any]) -> None:
-        """Submit a single job or an array, now or when there is room."""
+        """Submit a single job or an array, now or when there is room. Retries go first, so that a lasting fault shows early."""
         key = repr(sorted(item for item in jobs[0].resources.items() if item[0].startswith("slurm_")))
         with self._lock:
-            self._queues[key].append(list(jobs))
-            if len(self._queues[key]) == 1:
+            queue = self._queues[key]
+            queue.insert(0 if jobs[0].attempt > 1 else len(queue), list(jobs))
+            if len(queue) == 1:
                 self._submit_what_fits(key)
 
     def _submit_what_fits(self, key: str) -> None:

@@ -13,6 +13,8 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
+from ....errors import VidmemError
+from ...slurm import ask_slurm
 from ...slurm_states import COMPLETED, JobStates
 from ..patching import patch
 from ..versions import SLURM_PLUGIN
@@ -26,6 +28,7 @@ PAUSE_GROWTH = 1.25
     uses={
         "snakemake.workflow:Workflow": ["executor_settings"],
         "snakemake_executor_plugin_slurm:Executor": [
+            "_failed_nodes",
             "_submitted_job_clusters",
             "check_active_jobs(self, active_jobs)",
             "run_uuid",
@@ -67,6 +70,10 @@ def _report(executor: Any, submitted: Any, state: str) -> None:
     log = Path(submitted.aux["slurm_logfile"])
     if "_" in submitted.external_jobid:  # the plugin names a folder of wildcards, which arrays do not have
         log = executor.slurm_logdir / f"rule_{submitted.job.name}" / log.name
+    if state == "NODE_FAIL":  # the executor excludes these nodes from further jobs
+        with suppress(VidmemError):
+            nodes = ask_slurm(["sacct", "-XnP", "--format=NodeList", f"--jobs={submitted.external_jobid}"])
+            executor._failed_nodes.update(set(nodes.splitlines()) - {"", "None assigned"})
     if state != COMPLETED:
         message = f"SLURM job {submitted.external_jobid} has ended as {state}. "
         executor.report_job_error(submitted, msg=message, aux_logs=[str(log)] if log.exists() else [])
