@@ -157,3 +157,4 @@ def test_the_preflight_reads_the_limits_of_the_partition(cluster, project):
     run = Run(cluster, project(), "preflight", "--set-resources", "decide:runtime=3d", *SMOKE)
     assert run.wait() == 1
     assert "decide: a job asks for 4,320 minutes, and partition debug grants 2,880" in run.text()
+    assert "--workflow-profile profiles/slurm -- trial" in run.text()

@@ -53,7 +53,7 @@ def test_ctrl_c_ends_cleanly_and_says_how_to_go_on(folder):
     assert "jobs" in shown
     end = shown.split("Stopped. ")[1]
     assert end.strip().replace("\n", " ") == (
-        "What was finished is kept, and long jobs go on where they were. "
+        "What was finished is kept, and long jobs resume next time. "
         f"Go on with the same command: snakemake --cores 2 --configfile tests/config/smoke.yaml -- {LISTED}"
     )
     assert not re.search("Traceback|Error|pickle", shown)

@@ -88,3 +88,16 @@ def test_failed_downloads_do_not_count_wherever_they_lie(monkeypatch, videos):
             for key in range(8):
                 tar.addfile(tarfile.TarInfo(f"{key}.{'mp4' if key < good else 'txt'}"))
     assert size_of({"kind": "webdataset", "path": "tars"}).items == 16
+
+
+def test_an_array_is_counted_again_only_when_it_changes(monkeypatch):
+    monkeypatch.setattr(counting, "KEPT_ITEMS", 5)
+    monkeypatch.setenv("VIDMEM_KEPT_LISTS", "lists")
+    Path("data").mkdir()
+    for items in (8, 9):
+        np.save("data/videos.npy", np.random.default_rng(0).integers(0, 256, (items, 6, 16, 16, 3), np.uint8))
+        size = size_of({"kind": "folder", "path": "data"})
+        assert size.videos == items
+        with monkeypatch.context() as changed:
+            changed.delattr(counting, "count_listed")
+            assert size_of({"kind": "folder", "path": "data"}) == size

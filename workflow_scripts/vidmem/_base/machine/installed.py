@@ -50,13 +50,12 @@ def add_package(name: str) -> str:
     return install_command(name)
 
 
-def install_for_cuda_12() -> str:
+def install_for_cuda_12(with_torchvision: bool = False) -> str:
     """The command that replaces torch by its build for CUDA 12.6, which has kernels for a V100 and takes older drivers."""
-    packages = ["torch"]
-    with suppress(metadata.PackageNotFoundError):
-        packages = [f"torch=={metadata.version('torch').partition('+')[0]}+cu126"]
-        packages.append(f"torchvision=={metadata.version('torchvision').partition('+')[0]}+cu126")
-    return install_command(f"{' '.join(packages)} --index-url https://download.pytorch.org/whl/cu126")
+    packages = f"torch=={metadata.version('torch').partition('+')[0]}+cu126"
+    if with_torchvision or find_spec("torchvision"):  # it refuses a torch for another CUDA
+        packages = f"--upgrade torchvision {packages}"
+    return install_command(f"{packages} --index-url https://download.pytorch.org/whl/cu126")
 
 
 def full_install() -> str:

@@ -70,7 +70,7 @@ class Display:
         if not self._interrupted and not (self._shown and self._shown.interrupted):
             return ""
         again = "." if BRIEF in os.environ else ": " + as_typed(["snakemake", *sys.argv[1:]])
-        return f"\nStopped. What was finished is kept, and long jobs go on where they were. Go on with the same command{again}"
+        return f"\nStopped. What was finished is kept, and long jobs resume next time. Go on with the same command{again}"
 
     def _replace_handler(self, terminal: logging.StreamHandler, files: Mapping[str, Path]) -> RunDisplay:
         """The handler that replaces Snakemake's `terminal`. `files` has the file of each rule."""

@@ -50,7 +50,7 @@ def disk_need(config: Config, results: Path) -> Need:
     told = f"about {size_of(Span.of(needed.high))} needed for results, "
     told += f"{size_of(Span.of(free))} free; models and corpora come on top"
     if needed.low > free + stored:
-        remedy = "free disk space, or link results/ to a larger disk: ln -s /large/disk results"
+        remedy = "free disk space, or move results/ to a larger disk:\nmv results /large/disk/ && ln -s /large/disk/results ."
         return Need("Disk", str(results), "missing", told, remedy)
     return Need("Disk", str(results), "here" if needed.high <= free + stored and not sized.unknown else "unknown", told)
 
@@ -71,7 +71,7 @@ def package_needs(config: Config, scripts: Path, cache: Path) -> list[Need]:
     rows = [Need("Packages", name, "missing", "not installed", remedy) for name, remedy in absent.items()]
     rows += _unfit(asked, stated_versions(scripts.parent / "pyproject.toml"))
     if config["device"] == "cuda" and "+cpu" in _version("torch"):
-        remedy = install_for_cuda_12()
+        remedy = install_for_cuda_12(with_torchvision="torchvision" in asked)
         rows.append(Need("Packages", "torch", "missing", f"{_version('torch')} computes on no GPU", remedy))
     return [*rows, Need("Packages", "installed", "here", versions)]
 

@@ -54,8 +54,8 @@ def lacking(needs: Iterable[Need]) -> list[Need]:
     return [need for need in needs if need.state in ("missing", "fetch")]
 
 
-def preflight_text(run: str, needs: Sequence[Need], command: str) -> str:
-    """The page as text for a terminal."""
+def preflight_text(run: str, needs: Sequence[Need], command: str, cluster: str = "") -> str:
+    """The page as text for a terminal. `cluster` has the options that keep heavy jobs off a login node."""
     lines = [f"Preflight of the audit '{run}' (nothing was run or downloaded)"]
     for section in SECTIONS:
         rows = [need for need in needs if need.section == section]
@@ -64,11 +64,12 @@ def preflight_text(run: str, needs: Sequence[Need], command: str) -> str:
             lines.append(f"  {STATES[need.state]:8}  {need.name}: {need.found}")
             lines += ["            -> " + need.remedy.replace("\n", "\n               ")] if need.remedy else []
     if any(need.section == "Models" for need in needs):
-        lines += ["", f"One real sample of each model, with its time and peak memory: {command} -- trial"]
-    return "\n".join([*lines, "", verdict_line(needs, command)])
+        trial = command.removesuffix("--cores 1") + cluster if cluster else command
+        lines += ["", f"One real sample of each model, with its time and peak memory: {trial} -- trial"]
+    return "\n".join([*lines, "", verdict_line(needs, command, cluster)])
 
 
-def verdict_line(needs: Sequence[Need], command: str) -> str:
+def verdict_line(needs: Sequence[Need], command: str, cluster: str = "") -> str:
     """What is still to be done before the audit can run, in one line.
 
     >>> verdict_line([], "snakemake --cores 1")
@@ -82,7 +83,7 @@ def verdict_line(needs: Sequence[Need], command: str) -> str:
         again = [need.remedy.rpartition(FORCED)[2] for need in needs if FORCED in need.remedy]
         forced = f"{command} --forcerun {' '.join(again)} --" if again else command
         return f"{fetched} to fetch. All at once: {forced} fetch"
-    return f"Nothing is missing: {command.removesuffix('--cores 1')}--cores all"
+    return f"Nothing is missing: {command.removesuffix('--cores 1')}{cluster or '--cores all'}"
 
 
 def preflight_record(run: str, needs: Sequence[Need]) -> dict:

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import os
+import sys
 from dataclasses import dataclass, field
+from itertools import pairwise
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -105,6 +107,12 @@ class Run:
         if self.config.get("gpus") == "all" and invocation.gpu_limit is not None:  # the first run shards the audit by it
             words += ["--resources", f"gpu={invocation.gpu_limit}"]
         return as_typed([*words, "--cores", cores])
+
+    def cluster_options(self) -> str:
+        """The options of this call that send jobs to a cluster; '' if they run here."""
+        words = [part for word in sys.argv for part in word.split("=", 1)]
+        given = [pair for pair in pairwise(words) if pair[0] in ("--profile", "--workflow-profile", "--executor", "--jobs")]
+        return as_typed([word for pair in given for word in pair]) if self.invocation.is_for_cluster else ""
 
 
 @called_by_snakefile

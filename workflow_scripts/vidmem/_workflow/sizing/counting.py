@@ -6,13 +6,16 @@ small corpus, and seconds for ten million rows. A caller with more time states u
 
 from __future__ import annotations
 
+import json
 import os
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
 from pathlib import Path
 from statistics import fmean
 from typing import NamedTuple
 
+from ..._base.identity import hash_text
 from ..._base.lists.list_files import open_list
 from ..._base.machine.faults import raise_if_machine_fault
 from ..._config.schema import Config
@@ -23,6 +26,7 @@ from ..._datasets.items.guesses import spread
 from ..._datasets.items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, make_item
 from ..._datasets.layouts import LAYOUTS, is_still
 from ..._datasets.listing import listed_items, spread_item
+from ..._datasets.listing_files import Line, digest_lists, drafting, folder_of_run, publish, read_lines
 from ..._datasets.repeated_captions import most_items
 from ...errors import VidmemError
 
@@ -30,6 +34,8 @@ FIRST_ITEMS = 1000
 """Items of a list that stand for all. A shorter list is counted exactly."""
 LISTED_ITEMS = 100_000
 """Items of a source up to which the estimate and the preflight list it. Only so many ids and captions are remembered."""
+KEPT_ITEMS = 10_000
+"""Items from which a listing takes a second, so that its count is worth keeping."""
 ONE_SPLIT = ("webvid", "openvid", "laion")
 """Layouts whose rows all have the split of their source. A longer list of theirs is never read to its end."""
 SAMPLED_FILES = 16
@@ -153,18 +159,36 @@ def _count_cheaply(source: Config) -> tuple[Count, float]:
     windows = source.get("windows", 1)
     if source["kind"] in ("folder", "images", "ucf101") and (count := count_by_names(source)):
         return count, count.items
-    items = layout.items(source)
     if not (layout.columns or layout.container or source["kind"] == "list"):
-        count = count_listed(items, windows)
+        count = _count_once(source)
         return count, count.items
     first, is_whole = _first_items(
-        items, in_whole_files=bool(layout.container) and source["kind"] not in ("parquet", "cifar10")
+        layout.items(source), in_whole_files=bool(layout.container) and source["kind"] not in ("parquet", "cifar10")
     )
     count = count_listed(first, windows)
     if is_whole:
         return count, len(first)
     rows = max(len(first), _count_items(source, first))
     return count.times(rows / len(first)), rows
+
+
+def _count_once(source: Config) -> Count:
+    """The exact count of a source that cannot be sampled. A run keeps a large one for its other processes and later starts."""
+    lists = folder_of_run()
+    home = lists / f"count.{hash_text(json.dumps(source, sort_keys=True))[:12]}" if lists else None
+    if home and home.is_dir():
+        with suppress(FileNotFoundError):
+            kept = home / digest_lists([source])
+            groups = [Group(*fields) for fields in json.loads((kept / "groups.json").read_text(encoding="utf-8"))]
+            return Count(groups, [line.item for line in read_lines(kept / "examples.jsonl")], is_exact=True)
+    count = count_listed(LAYOUTS[source["kind"]].items(source), source.get("windows", 1))
+    if home and count.items > KEPT_ITEMS:
+        kept = home / digest_lists([source])
+        with suppress(OSError), drafting(kept) as draft:  # only time is lost
+            (draft / "groups.json").write_text(json.dumps(count.groups), encoding="utf-8")
+            (draft / "examples.jsonl").write_text("".join(Line(0, 0, item).text() for item in count.examples), encoding="utf-8")
+            publish(draft, kept)
+    return count
 
 
 def _first_items(items: Iterable[Item], in_whole_files: bool) -> tuple[list[Item], bool]:
