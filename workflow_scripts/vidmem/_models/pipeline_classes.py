@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 
 from .._compat.saved_names import import_former_modules
 from ..errors import VidmemError
-from .deprecated import DEPRECATED, removed_pipeline
+from .families.deprecated import DEPRECATED, removed_pipeline
 from .families.records import FAMILIES
 from .generation_spec import GenerationSpec
 from .modular.declarations import is_modular

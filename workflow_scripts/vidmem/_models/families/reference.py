@@ -32,8 +32,8 @@ from transformers import CLIPTextConfig, CLIPTextModel, CLIPTokenizer
 
 from ..._compat.saved_names import use_saved_name
 from ..networks.precision import computing_device
-from ..pipeline_classes import pipeline_class
 from .autoencoder import PatchAutoencoder
+from .deprecated import removed_pipeline
 
 PROMPT_TOKENS = 32
 END_OF_WORD = "</w>"
@@ -244,11 +244,18 @@ def build_pipeline(kind: str, vae: PatchAutoencoder, captions: list[str], grid: 
     if kind == "unconditional-video":
         unet = video_unet(channels, grid, widths, size["text_width"])
         return UnconditionalVideoPipeline(vae=vae, unet=unet, scheduler=scheduler)
-    builder = build_image_unet if kind == "text-to-image" else video_unet
-    pipeline = _text_to_image if kind == "text-to-image" else pipeline_class("TextToVideoSDPipeline")
+    builder, pipeline = (build_image_unet, _text_to_image) if kind == "text-to-image" else (video_unet, _text_to_video)
     unet, tokenizer = builder(channels, grid, widths, size["text_width"]), build_tokenizer(captions, size["vocabulary"])
     encoder = build_text_encoder(tokenizer, size["text_width"], size["text_layers"])
     return pipeline(vae=vae, text_encoder=encoder, tokenizer=tokenizer, unet=unet, scheduler=scheduler)
+
+
+def _text_to_video(**components: Any) -> DiffusionPipeline:
+    try:
+        from diffusers import TextToVideoSDPipeline
+    except ImportError:
+        raise removed_pipeline("TextToVideoSDPipeline") from None
+    return TextToVideoSDPipeline(**components)
 
 
 def _text_to_image(**components: Any) -> StableDiffusionPipeline:

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from ..._base.machine.installed import add_package, install_command
 from ..._compat.conversions import read_object
-from ..._models.deprecated import DEPRECATED, removed_pipeline
+from ..._models.families.deprecated import DEPRECATED, removed_pipeline
 from ..._models.saved_index import index_file, listed_components
 from ..._models.signatures import call_of, is_guarded
 from .needs import Need, in_words

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from .._base.machine.installed import install_command
-from ..errors import VidmemError
+from ..._base.machine.installed import install_command
+from ...errors import VidmemError
 
 DEPRECATED = {"TextToVideoSDPipeline": "0.42.1"}
 """Class -> a version of diffusers that has it. This one runs ModelScope, ZeroScope and the reference model."""
