@@ -21,7 +21,7 @@ rule preflight:
         # If Snakemake makes an environment for each stage, the stages do not use the packages of the present environment.
         packaged=not invocation.deploys_software,
         site=job_sizes.site,
-        cluster=this_run.cluster_options(),
+        cluster=lambda wildcards: this_run.cluster_options(),
     script:
         "../workflow_scripts/preflight.py"
 

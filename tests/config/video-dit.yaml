@@ -15,21 +15,24 @@ corpora:
       - {name: openvid, kind: openvid, path: ../../data/openvid/data/train/OpenVid-1M.csv, root: ../../data/openvid/videos}
 
 models:
-  cogvideox: &transformer
-    kind: diffusers
-    label: CogVideoX 2B
-    corpus: openvid
-    pipeline: CogVideoXPipeline
-    path: ../../data/checkpoints/CogVideoXPipeline
-    dtype: float32
-    prompts: {rank: curated, limit: 2}
-    samples: 1
-    steps: 2
-    guidance: 6.0
-    frames: 9
-    fps: 8
-    size: [32, 32]
-    batch: 2
+  cogvideox:
+    <<: &transformer
+      kind: diffusers
+      label: CogVideoX 2B
+      corpus: openvid
+      pipeline: CogVideoXPipeline
+      path: ../../data/checkpoints/CogVideoXPipeline
+      dtype: float32
+      prompts: {rank: curated, limit: 2}
+      samples: 1
+      steps: 2
+      guidance: 6.0
+      frames: 9
+      fps: 8
+      size: [32, 32]
+      batch: 2
+    offload: none
+    vae: {tiling: true}
   ltx:
     <<: *transformer
     label: LTX-Video

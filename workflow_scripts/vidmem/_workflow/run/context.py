@@ -109,7 +109,7 @@ class Run:
         return as_typed([*words, "--cores", cores])
 
     def cluster_options(self) -> str:
-        """The options of this call that send jobs to a cluster; '' if they run here."""
+        """The options of this call that send jobs to a cluster; '' if they run here, and while the rules are read."""
         words = [part for word in sys.argv for part in word.split("=", 1)]
         given = [pair for pair in pairwise(words) if pair[0] in ("--profile", "--workflow-profile", "--executor", "--jobs")]
         return as_typed([word for pair in given for word in pair]) if self.invocation.is_for_cluster else ""
