@@ -213,3 +213,16 @@ def test_copies_decide_if_they_are_closer_or_more_frequent_than_real_ones(role, 
     found = answer_on(samples, [row | {"role": role, "mismatch": real_mismatch} for row in held_out(200, copy=1)])
     assert found.rule == rule
     assert f"1 of 200 {'real' if role == LEFT_OUT else 'held-out'} items" in found.grounds.reason
+
+
+@pytest.mark.parametrize(("n_samples", "n_real", "decides"), [(6, 5, True), (6, 32, False), (1, 0, False), (0, 0, False)])
+def test_takes_that_verify_without_a_margin_outweigh_no_copies_with_one(n_samples, n_real, decides):
+    def with_margins(rows, count):
+        needed = [0.5] * count + [1.2] * (len(rows) - count)
+        return findings_from(row | {"mismatch": 0.4, "memorized_from": score} for row, score in zip(rows, needed))
+
+    real = [row | {"role": LEFT_OUT} for row in held_out(220, copy=32)]
+    samples = with_margins(rows_of(42, copy=7), n_samples)
+    found = answer(Evidence("content", samples, with_margins(real, n_real), IntervalRule(), True), Circumstances())
+    assert found.rule == ("verified_copies" if decides else "held_out_copies")
+    assert ("single out one source" in found.grounds.reason) == decides

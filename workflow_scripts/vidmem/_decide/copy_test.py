@@ -21,6 +21,8 @@ class Copies(NamedTuple):
 
     Attributes:
         mismatch, real_mismatch: that of the closest copy, and least_real_mismatch. If one is NaN, the counts alone decide.
+        with_margin, real_with_margin: the copies that also have the margin of a memorized sample. Unnamed takes of one
+            recording verify with each other, but mostly lack it, because further takes are their rivals.
     """
 
     copies: int
@@ -29,6 +31,8 @@ class Copies(NamedTuple):
     real: int = 0
     mismatch: float = math.nan
     real_mismatch: float = math.nan
+    with_margin: int = 0
+    real_with_margin: int = 0
 
     @property
     def p(self) -> float:
@@ -44,10 +48,16 @@ class Copies(NamedTuple):
         return self.p < COPY_SIGNIFICANCE_LEVEL
 
     @property
+    def standing_out(self) -> Copies:
+        """The same test, for the copies with a margin alone."""
+        return Copies(self.with_margin, self.samples, self.real_with_margin, self.real)
+
+    @property
     def are_significant(self) -> bool:
         """Whether there is a copy, and real items verify never, significantly less often, or clearly less closely."""
         is_closer = self.mismatch < MAX_MISMATCH_RATIO * self.real_mismatch
-        return self.copies > 0 and (not self.real_copies or is_closer or self.are_more_frequent)
+        is_more_frequent = self.are_more_frequent or self.standing_out.are_more_frequent
+        return self.copies > 0 and (not self.real_copies or is_closer or is_more_frequent)
 
     def bound(self, level: float) -> float:
         """Upper end of the one-sided exact interval of the rate of verified copies, 0 to 1."""

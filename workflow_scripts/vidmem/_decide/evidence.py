@@ -133,6 +133,11 @@ def _flags_of(rows: pd.DataFrame, counts: str) -> pd.Series:
     return rows["flagged"]
 
 
+def _n_with_margin(rows: pd.DataFrame) -> int:
+    """The verified copies that would be memorized by their margin, too."""
+    return int((rows["verified"] & (rows["score"] >= rows["memorized_from"])).sum())
+
+
 def _sources_of(real: pd.DataFrame) -> pd.Series:
     """The source of each real item. The takes of one source are not independent."""
     return real["own_source"].where(real["own_source"] != "", real["sample"])
@@ -222,7 +227,7 @@ class Evidence:
         """The verified copies among some samples, and those among real items. One that a person confirmed counts as exact."""
         rows = self.findings[self.findings["verified"] & self.findings["sample"].isin(samples["sample"])]
         real = self.baseline_of_copies
-        return Copies(
+        counts = Copies(
             copies=int(samples["verified"].sum()),
             samples=len(samples),
             real_copies=int(real["verified"].sum()),
@@ -230,6 +235,9 @@ class Evidence:
             mismatch=float(rows["mismatch"].mask(rows["decision"] == COPY, 0.0).min()),
             real_mismatch=least_real_mismatch(real.loc[real["verified"], "mismatch"]),
         )
+        if not self.held_out_tests.empty:  # leaks have no margin
+            return counts
+        return counts._replace(with_margin=_n_with_margin(samples), real_with_margin=_n_with_margin(real))
 
     @cached_property
     def copy_tests(self) -> list[tuple[pd.DataFrame, Copies]]:

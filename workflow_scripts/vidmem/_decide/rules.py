@@ -107,6 +107,9 @@ def verified_copies(evidence: Evidence, circumstances: Circumstances) -> Grounds
             reason = f"{_copies_in_words(counts)} of {items} ({percent(counts.copies / counts.samples)})"
         if counts.real_copies and counts.are_more_frequent:
             reason += f"; samples verify more often than {_real_in_words(evidence, counts)} (p = {counts.p:.2g})"
+        elif counts.real_copies and (clear := counts.standing_out).are_more_frequent:
+            reason += f"; the verifier also passes {_real_in_words(evidence, counts)}, but only {clear.real_copies:,} of them"
+            reason += f" single out one source, against {some(clear.copies, 'sample')} (p = {clear.p:.2g})"
         elif counts.real_copies:
             reason += f"; the verifier also passes {_real_in_words(evidence, counts)}, but the best copy is clearly closer"
         return Grounds(reason, comparison)
