@@ -225,6 +225,12 @@ $defs:
   sequences:
     description: Whether numbered images form one video. With auto, the default, they do if they are continuous.
     enum: [auto, always, never]
+  axes:
+    description: >-
+      Axes of the arrays with so many dimensions, such as NHWC or THWC: items, time, height, width and channels. Guessed by
+      default.
+    type: string
+    pattern: "^(?=.*H)(?=.*W)(?!.*([THWC]).*\\1)[NTHWC]+$"
   frame_rate:
     description: Frame rate in Hz of image sequences and arrays. Guessed by default.
     type: number

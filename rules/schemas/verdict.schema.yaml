@@ -401,6 +401,15 @@ $defs:
       excluded: {type: array, items: {type: string}, description: The first twenty patterns of the key exclude.}
       held_out_arrays: {type: array, items: {type: string}, description: The first twenty arrays whose names say test data.}
       left_out_arrays: {type: array, items: {type: string}, description: The first twenty whose names say another side.}
+      left_out:
+        description: Other images and videos that were left out by their names, by reason. Files are untrusted.
+        type: array
+        items:
+          type: object
+          properties:
+            reason: {type: string}
+            "n": {type: integer}
+            files: {type: array, items: {type: string}, description: At most twenty.}
       n_partial: {type: integer, description: "Videos that break off, are damaged, or are longer than longest_video_s."}
       partial:
         description: The twenty with the most seconds missing. Files are untrusted.

@@ -125,7 +125,9 @@ def test_the_gate_compares_with_a_verdict_that_read_the_folders_otherwise(audite
             for mark in ("joined_tars", "unread_archives", "alpha_tracks", "photographs", "size_limits")
         ),
         ("value_range", "0.5.0", "0.6.0"),
-        *((mark, "0.5.0", "0.6.0") for mark in ("named_arrays", "test_arrays")),
+        ("test_arrays", "0.5.0", "0.6.0"),
+        *((mark, "0.6.0", "0.7.0") for mark in ("named_arrays", "named_files", "array_axes", "images_beside_videos")),
+        *((mark, "0.6.0", "0.7.0") for mark in ("named_prompts", "latent_shapes", "repeated_videos", "failed_downloads")),
         ("few_numbered_images", "0.3.0", "0.4.0"),
         *((mark, "0.4.0", "0.5.0") for mark in ("embedded_images", "event_files", "named_inputs", "sheets")),
         *((mark, "0.3.0", "0.4.0") for mark in ("episodes", "segments", "tables")),
@@ -209,3 +211,27 @@ def test_the_gate_lets_a_document_be_excluded_that_a_release_ignored(audited):
     old["models"]["sample"]["coverage"]["sha256"] = "0" * 64
     with pytest.raises(VidmemError, match="one corpus"):
         list(compare_verdicts(now, old, section, 0.95))
+
+
+def test_the_gate_compares_samples_where_a_release_took_each_for_a_prompt(audited):
+    now, old = (json.loads(json.dumps(audited[2])) for _ in range(2))
+    old["provenance"]["vidmem"] = "0.6.0"
+    model = now["models"]["sample"]
+    model["read_as"]["generated"].append("named_prompts")
+    model |= {"prompts": ["named-a"], "n_prompts": 1}
+    model["content"] |= {"tries": 5, "share": 1.0}
+    row = next(row for row in compare_verdicts(now, old, {"margin": 0, "common": 0.9}, 0.95) if row["rule"] == "against")
+    assert (row["passes"], row["before"], row["now"]) == (True, 0.4, 0.4)
+    assert "named prompts" in row["note"]
+
+
+def test_a_dry_run_tells_the_roles_before_its_plan(run, tmp_path):
+    fill(tmp_path, {"t/a.png": view(0), "out/real/0.png": view(0), "out/fake/0.png": view(1)})
+    np.save(tmp_path / "out/fake/1.npy", pan(2, 3))
+    with contextlib.chdir(tmp_path):
+        call = snakemake_call(
+            ["audit", "--training", "t", "--generated", "out", "--generated-axes", "fhwc", "--dry-run", *QUICK]
+        )
+    text = run(tmp_path, *call).text
+    assert "Samples out: 1 video" in text
+    assert text.count("real data among samples: 1, such as real/0.png: named as real data (--include)") == 1

@@ -123,6 +123,7 @@ $defs:
           Whether a folder name such as 10_name gives repeats and a caption. By default, folders numbered 1, 2, 3 do not.
         type: boolean
       sequences: {expert: true, $ref: "#/$defs/sequences"}
+      axes: {expert: true, $ref: "#/$defs/axes"}
       frame_rate: {expert: true, $ref: "#/$defs/frame_rate"}
       every_frame: {expert: true, $ref: "#/$defs/every_frame"}
       transparency: {expert: true, $ref: "#/$defs/transparency"}

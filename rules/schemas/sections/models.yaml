@@ -270,6 +270,7 @@ $defs:
         type: array
         items: {type: string, minLength: 1}
       sequences: {expert: true, $ref: "#/$defs/sequences"}
+      axes: {expert: true, $ref: "#/$defs/axes"}
       frame_rate: {expert: true, $ref: "#/$defs/frame_rate"}
       every_frame: {expert: true, $ref: "#/$defs/every_frame"}
       transparency: {expert: true, $ref: "#/$defs/transparency"}

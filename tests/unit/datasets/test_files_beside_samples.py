@@ -4,10 +4,10 @@ import cv2
 import numpy as np
 import pytest
 
-from vidmem._datasets.samples.listing import list_made
+from vidmem._datasets.own_layouts import list_folder
+from vidmem._datasets.samples.listing import as_source, list_made
 from vidmem._datasets.trainers.checkpoint_files import find_weights
-from vidmem._datasets.trainers.sample_names import read_paths, read_sample_names
-from vidmem._datasets.trainers.saved_inputs import saved_inputs
+from vidmem._datasets.trainers.sample_names import read_sample_names
 from vidmem._workflow.setup.training_steps import check_sample_names, digest_weights
 from vidmem.errors import VidmemError
 
@@ -89,8 +89,9 @@ def test_weights_that_two_runs_could_own_are_not_named(tmp_path):
         ([f"val_{step}_{0:020}.png" for step in (5, 9)], [f"val_{step}_{step:020}.png" for step in (5, 9, 13)]),
     ],
 )
-def test_inputs_are_told_from_samples(inputs, samples):
-    assert saved_inputs(read_paths(inputs + samples)) == set(inputs)
+def test_inputs_are_told_from_samples(tmp_path, inputs, samples):
+    touch(tmp_path, *inputs, *samples)
+    assert {item.name for item in list_folder(as_source("m", model(tmp_path))) if item.problem} == set(inputs)
 
 
 def test_a_video_of_finetrainers_starts_from_the_saved_image(tmp_path):

@@ -6,7 +6,7 @@ import pandas as pd
 
 from vidmem._base.clip_shards import ClipShards
 from vidmem._base.clip_table import clip_row, clip_table
-from vidmem._datasets.folders.folder import SIDE_FILES
+from vidmem._datasets.roles.reasons import SIDE_FILES
 from vidmem._decide import baseline
 from vidmem._report.corpus_counts import CorpusCounts
 

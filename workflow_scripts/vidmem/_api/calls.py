@@ -54,7 +54,8 @@ from .._workflow.setup.sides import add_keys, settle
 from .._workflow.setup.training_sources import source_lines
 from .._workflow.setup.training_steps import check_sample_names, sample_names_key
 from ..errors import VidmemError
-from .inputs import many_items, one_item, real_items
+from .inputs import APART, many_items, one_item, real_items, whole_array
+from .python_objects import is_array
 from .results import Comparison, Result, load_results
 
 CONTENT_THRESHOLD = 0.5
@@ -148,9 +149,10 @@ def scan(
         progress: whether the inventory of the folders and progress bars are shown.
         reading: keys that say how folders are read, such as ``grid="1x3"`` or ``exclude=["*.7z"]``.
             For `levels`, `generated_levels`, `training_levels` and likewise `held_out_levels`, see `compare`.
+            ``axes="THWC"`` states the axes of arrays, and `generated_axes` and so on those of one side.
 
     Raises:
-        VidmemError: an argument has no image or video, a key or a metric is unknown, or 'cuda' finds no GPU.
+        VidmemError: an argument has no readable image or video, a key or a metric is unknown, or 'cuda' finds no GPU.
     """
     on_gpu = has_gpu(device)
     metrics = _metric_settings({"content": content_metric, "motion": motion_metric})
@@ -160,8 +162,13 @@ def scan(
     given = {"training": training, "generated": generated} | ({} if held_out is None else {"held-out": held_out})
     sides = {}
     for name, value in given.items():
+        stated = keys_of_side(reading, name)
         keys_of = many_items if name == "generated" else real_items
-        sides[name] = keys_of(value, Path(owner.name, name)) | keys_of_side(reading, name)
+        if "axes" in stated and is_array(value):
+            keys_of = whole_array
+        sides[name] = keys_of(value, Path(owner.name, name)) | stated
+        if sides[name].get("include") == APART["include"]:  # items in memory are stored with a further axis
+            sides[name].pop("axes", None)
     if first_frames is not None:
         sides["generated"]["first_frames"] = os.path.abspath(checked_folder(first_frames))
     audit = _audit(Path(owner.name), sides, fps, descriptors, content_threshold, motion_threshold, further=keys)

@@ -141,6 +141,14 @@ def _save(value: Any, stem: Path, where: str) -> None:
     save_array(pixels, stem.with_name(f"{stem.name}.npy"), (1, *shape))
 
 
+@needing_room()
+def whole_array(value: Any, folder: Path) -> dict[str, Any]:
+    """Keys of a source that is one array, whatever its shape."""
+    folder.mkdir()
+    save_array(value, folder / f"{folder.name}.npy", tuple(value.shape))
+    return {"path": str(folder)}
+
+
 def _batch(value: Any, folder: Path) -> dict[str, Any]:
     """Keys of a source that is one array. Its layout is that of the same array in a file."""
     from .._datasets.arrays.containers.stored import StoredArray
@@ -148,11 +156,11 @@ def _batch(value: Any, folder: Path) -> dict[str, Any]:
 
     shape = tuple(value.shape)
     dtype = dtype_of(value)
-    folder.mkdir()
-    save_array(value, path := folder / f"{folder.name}.npy", shape)
+    keys = whole_array(value, folder)
+    path = folder / f"{folder.name}.npy"
     layout = all(shape) and find_layout(StoredArray(shape, dtype, lambda: np.load(path, mmap_mode="r")), "auto")
     if layout and layout.axes not in ("HW", "HWC", "CHW"):
-        return {"path": str(folder)}
+        return keys
     if len(shape) > 3:
         raise _no_pixels(shape, dtype, folder.name)
     shutil.rmtree(folder)

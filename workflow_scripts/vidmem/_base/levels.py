@@ -1,4 +1,4 @@
-"""The key `levels`, which states the values of black and white, as users write it. Standard library only."""
+"""The keys `levels` and `axes`, which say how the arrays of a side are read, as users write them. Standard library only."""
 
 from __future__ import annotations
 
@@ -12,6 +12,19 @@ from ..errors import VidmemError
 FORMS = "auto, full, LOW,HIGH or mean=M,std=S, where M and S are one number or three"
 SIDE_OPTIONS = {"training": "training_levels", "held-out": "held_out_levels", "generated": "generated_levels"}
 """Side of an audit -> the option that states its levels alone."""
+SIDE_AXES = {side: option.replace("levels", "axes") for side, option in SIDE_OPTIONS.items()}
+
+
+def checked_axes(value: Any, where: str = "axes") -> str:
+    """The key `axes` in capitals, also from the letters B and F. Raises VidmemError if it names no axes.
+
+    >>> checked_axes("b c f h w")
+    'NCTHW'
+    """
+    axes = re.sub(r"\W", "", str(value)).upper().replace("B", "N").replace("F", "T")
+    if not re.fullmatch(r"(?=.*H)(?=.*W)(?!.*([THWC]).*\1)[NTHWC]+", axes):
+        raise VidmemError("a letter for each axis, such as NHWC or THWC (items, time, height, width, channels)", value, where)
+    return axes
 
 
 def checked_levels(value: Any, where: str = "levels") -> str | list[float] | dict[str, Any]:
@@ -67,9 +80,12 @@ def option_text(value: Any) -> str:
 
 
 def keys_of_side(given: Mapping[str, Any], side: str, options: Mapping[str, str] = SIDE_OPTIONS) -> dict[str, Any]:
-    """The keyword arguments of a call as the keys of one side. Its own levels go before those of all sides."""
-    keys = {key: value for key, value in given.items() if key not in ("levels", *options.values())}
+    """The keyword arguments of a call as the keys of one side. Its own levels and axes go before those of all sides."""
+    keys = {key: value for key, value in given.items() if key not in ("levels", "axes", *options.values(), *SIDE_AXES.values())}
     for name in ("levels", options.get(side, "levels")):
         if given.get(name) is not None:
             keys["levels"] = checked_levels(given[name], f"the argument {name}")
+    for name in ("axes", SIDE_AXES.get(side, "axes")):
+        if given.get(name) is not None:
+            keys["axes"] = checked_axes(given[name], f"the argument {name}")
     return keys

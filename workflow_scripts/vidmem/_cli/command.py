@@ -22,7 +22,7 @@ from typing import Any
 from platformdirs import user_cache_dir
 
 from .._base.code_location import workflow_folder
-from .._base.levels import SIDE_OPTIONS, option_text
+from .._base.levels import SIDE_AXES, SIDE_OPTIONS, option_text
 from .._base.machine.faults import MachineError
 from .._base.machine.system import WINDOWS, as_typed, relative
 from .._config.first_look import BRIEF, is_of_folders
@@ -237,7 +237,7 @@ def _call(given: Namespace) -> list[str]:
             raise VidmemError("a file after --weights", given.weights, os.getcwd())
         asked.append(f"weights={json.dumps({'descriptors': {'path': given.weights}}, ensure_ascii=False)}")
     configurations = [_shipped(path, "configs/") for path in given.configurations]
-    of_folders = (*READING, *SIDE_OPTIONS.values(), *OF_MODEL)
+    of_folders = (*READING, *SIDE_OPTIONS.values(), *SIDE_AXES.values(), *OF_MODEL)
     if command in BEFORE_TRAINING:
         configurations.insert(0, _duplicates_configuration(given))
     elif any(

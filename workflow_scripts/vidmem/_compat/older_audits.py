@@ -35,11 +35,13 @@ UNKNOWN_UNTIL |= dict.fromkeys(("embedded_images", "event_files", "named_inputs"
 UNKNOWN_UNTIL["value_range"] = (0, 5, 0)
 UNKNOWN_UNTIL |= dict.fromkeys(("array_formats", "batch_sheets", "unread_arrays"), (0, 5, 0))
 UNKNOWN_UNTIL |= dict.fromkeys(("further_images", "tiff_pages"), (0, 5, 0))
-UNKNOWN_UNTIL |= dict.fromkeys(("named_arrays", "repeated_arrays", "test_arrays"), (0, 5, 0))
+UNKNOWN_UNTIL |= dict.fromkeys(("repeated_arrays", "test_arrays"), (0, 5, 0))
+UNKNOWN_UNTIL["named_arrays"] = (0, 6, 0)  # which knew only some of the names
 UNKNOWN_UNTIL["every_frame"] = (0, 5, 0)
-UNKNOWN_UNTIL["failed_downloads"] = (0, 6, 0)
+UNKNOWN_UNTIL |= dict.fromkeys(("failed_downloads", "named_files", "named_maps", "named_prompts", "project_paths"), (0, 6, 0))
+UNKNOWN_UNTIL |= dict.fromkeys(("array_axes", "images_beside_videos", "latent_shapes", "repeated_videos"), (0, 6, 0))
 """Convention -> the last version that did not know it."""
-NOW_READ = re.compile("a table with files in it|a pickle or a dump|an array (of|inside)")
+NOW_READ = re.compile("a table with (files in it|bytes)|a pickle or a dump|an array (of|inside)")
 """Parts of the reasons that releases gave the Parquet files and arrays of a folder which they could not read."""
 PAPER: dict[str, dict[str, tuple[Any, Any]]] = {
     "content": {"threshold": (0.5, 0.4)},
@@ -124,7 +126,7 @@ def with_other_reading(now: Mapping[str, Any], before: Mapping[str, Any]) -> tup
         kinds |= {"motion": {**kinds["motion"], "share": None}} if still and "motion" in kinds else {}
         unpaired = {} if model["prompts"] in known else {"prompts": None, "replayed": None}
         models[name] = model | kinds | unpaired | {"read_otherwise": True, "parts": parts}
-        if {"tables", "array_formats"} & {*marks["training"]}:
+        if {"tables", "array_formats", "array_axes", "latent_shapes"} & {*marks["training"]}:
             models[name] |= _without_unread_tables(model)
         if is_cut and (verified := model["content"].get("verified")):
             kinds["content"]["verified"] = verified | {"training": [_with_parts(one, parts) for one in verified["training"]]}
@@ -138,6 +140,11 @@ def with_other_reading(now: Mapping[str, Any], before: Mapping[str, Any]) -> tup
     return _of_any_corpus({**before, "models": models}), f"{note}, so it cannot be verified that both had one corpus"
 
 
+def has_named_prompts(model: Mapping[str, Any]) -> bool:
+    """Whether the names of a model's samples told their prompts. Up to 0.6.0, each such sample counted as a prompt."""
+    return "named_prompts" in model.get("read_as", {}).get("generated", ())
+
+
 def without_new_doubts(model: Mapping[str, Any], before: Mapping[str, Any]) -> Mapping[str, Any]:
     """A model of the new verdict without what an older audit ignored: noise in few samples, unread files and sheets."""
     if model.get("doubt", "").startswith(NOISE_OF_FEW) and not any(map(_knows_versions, before["models"].values())):
@@ -148,7 +155,8 @@ def without_new_doubts(model: Mapping[str, Any], before: Mapping[str, Any]) -> M
     sides = {side: dict(model["coverage"][side]) for side in ("training", "generated")}
     ignored = dict.fromkeys(sides, 0)
     for side, own in sides.items():
-        if _was_unknown("unread_arrays", side, before):
+        doubts = {"named_maps", "array_axes"}.intersection(model.get("read_as", {}).get(side, ()))
+        if any(_was_unknown(mark, side, before) for mark in ("unread_arrays", *doubts)):
             ignored[side] += own.get("n_unread_arrays", 0)
         if not knew_containers:
             ignored[side] += own.get("n_unread_containers", 0)

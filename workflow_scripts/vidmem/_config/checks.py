@@ -159,6 +159,7 @@ def check_sources(config: Config, schema: Config) -> None:
 
 OF_FOLDERS = (
     "sequences",
+    "axes",
     "frame_rate",
     "every_frame",
     "caption_lines",

@@ -30,12 +30,11 @@ from .items.item import (
 )
 from .items.places import Row, resolve_path
 from .items.segments import ALREADY_CUT, WRONG_TIMES, TimeColumns, segment_of
+from .list_root import OTHER_ROOT, PATH, root_of_list
 
 MOST_COPIES = 10**9
 """Copies of a clip that a list may state: more is a slip of the pen, and no table could hold it."""
 COLUMNS = ("path", "caption", "copies", "split", "start_s", "crop", "url", "sha256", "md5", "bytes", "seconds")
-PATH = ("path|file_name|filename|file|video|image",)
-"""The first of COLUMNS, with the names that other tools give it."""
 SPLITS = ("member", "heldout", "image")
 
 
@@ -64,8 +63,10 @@ def list_csv(source: dict) -> Iterator[Item]:
     Raises:
         VidmemError: no such file, no path, or misspelt columns. At the end: all values that do not fit their columns.
     """
-    folder = Path(source["path"]).parent
+    folder = root_of_list(Path(source["path"]), source["split"])
     files = _listed(source, lambda name: (str(resolve_path(name, folder)), ""))
+    if folder != Path(source["path"]).parent:
+        files = (replace(item, read_as=(*item.read_as, OTHER_ROOT)) for item in files)
     return (page for item in files for page in as_pages(item))
 
 

@@ -27,6 +27,7 @@ from .._search.scores import COLUMNS as SCORE_COLUMNS
 from .._sources.table import Sources, versions_in
 from .._verify.grades import UNTESTED_ROW, verification_table
 from ..errors import VidmemError
+from .prompts import with_named_prompts
 from .review import decided_pairs, reviewed_clips, with_decisions
 
 _Value = TypeVar("_Value")
@@ -154,7 +155,7 @@ class Results:
 
     def clips(self, clips: str) -> pd.DataFrame:
         """The whole clip table of a set of samples or controls. For a corpus, which may be large, use `clip_shards`."""
-        return self.read_once(lambda: stacked(list(self.clip_shards(clips).each())), ("clips", clips))
+        return self.read_once(lambda: with_named_prompts(stacked(list(self.clip_shards(clips).each()))), ("clips", clips))
 
     def features(self, clips: str, kind: str, chosen: Iterable[str] | None = None) -> ClipFeatures:
         """Features of a set of clips, of all or of the chosen ones; see listed_features."""

@@ -12,7 +12,7 @@ import pandas as pd
 
 from .._base.clip_table import is_usable
 from .._base.text import clock, on_one_line, short_name, some
-from .._datasets.folders.folder import SIDE_FILES
+from .._datasets.roles.reasons import SIDE_FILES
 from .._decide.review import Decided
 from .._verify.grades import DECIDED, UNRELATED
 from .compare.shared_footage import DUPLICATE, INTRO, NEAR, OVERLAP, SCENE

@@ -13,14 +13,13 @@ import pandas as pd
 
 from .._base.machine.system import legal_name, relative
 from .._base.store import save_csv, write_atomic
-from .._datasets.folders.array_sides import array_name
 from .._datasets.folders.episode_lists import folder_of
-from .._datasets.folders.set_files import loose_files
 from .._datasets.items.item import Item, readable
-from .._datasets.items.places import ARRAY, PAGE, parse_part
+from .._datasets.items.places import ARRAY, PAGE, array_name, parse_part
 from .answer import TRAINING
 from .examples.assembly import Examples
 from .examples.deletable import verdicts
+from .examples.set_files import loose_files
 
 FILES = "files.csv"
 KEPT_LISTS = "kept-lists"

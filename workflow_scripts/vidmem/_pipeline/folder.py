@@ -2,19 +2,22 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from pathlib import Path
 
 import pandas as pd
 
-from .._base.clip_table import clip_table
+from .._base.clip_table import clip_table, is_usable
 from .._base.shards import save_shards
-from .._base.store import save_table
+from .._base.store import load_table, save_table
+from .._base.text import on_one_line
 from .._calibrate.control_plan import CONTROL_COLUMNS
 from .._calibrate.control_sets import controls_of
 from .._calibrate.thresholds import Threshold, save_in_force
 from .._config.audit import Audit
+from .._datasets.side_rows import is_clip
 from .._datasets.source_names import setting_of
 from .._decide.results import Results
 from .._metrics.background import save_background
@@ -22,6 +25,7 @@ from .._metrics.motion_comparison import MotionComparison
 from .._metrics.registry import KINDS
 from .._search.flow_sampling import background_of
 from .._search.references import ReferenceShards
+from ..errors import VidmemError
 from .decide import FINDINGS
 from .extract import Extracted
 from .files import as_queries
@@ -81,6 +85,18 @@ class RunFolder:
         path = self.root / f"background/{self._corpus}.parquet"
         save_background(path, background)
         return Corpus(references, footage, MotionComparison.of(motion, path))
+
+    def check_training(self) -> None:
+        """Raise VidmemError if no training item of the saved corpus could be read."""
+        clips = load_table(self.root / f"data/{self._sets['corpus']}/0.clips.parquet")
+        training = clips[is_clip(clips) & (clips["split"] != "heldout")]
+        if is_usable(training).any():
+            return
+        got = "no image or video"
+        for first in training[:1].itertuples():
+            got = on_one_line(f"none of {len(training):,}; {json.loads(first.provenance).get('file')}: {first.reason}", 400)
+        source = self._audit.config["corpora"][self._corpus]["sources"][0]
+        raise VidmemError("a training item that can be read", got, source["path"], "check the paths and the files")
 
     def with_sources(self, corpus: Corpus) -> Corpus:
         """Find and save the training sources of the corpus."""

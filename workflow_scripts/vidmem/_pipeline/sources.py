@@ -13,11 +13,11 @@ import pandas as pd
 
 from .._base.clip_table import usable
 from .._base.identity import video_of
-from .._datasets.folders.set_files import SetFiles
-from .._datasets.folders.trainer_folders import REGULARIZATION, TrainerFolders
 from .._datasets.items.item import has_own_files
 from .._datasets.listing import list_source
 from .._datasets.source_names import SCENES, WHERE, File, Source, each_source
+from .._duplicates.examples.set_files import SetFiles
+from .._duplicates.examples.trainer_folders import REGULARIZATION, TrainerFolders
 from .._search.references import OpenReferences, ReferenceShards
 from .._search.scan_plan import scan_plan
 from .._sources.naming import SortedFiles, stated_sources

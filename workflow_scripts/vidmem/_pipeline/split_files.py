@@ -32,7 +32,7 @@ from .records import Corpus
 SPLIT_FILES = "split-files.csv"
 BOTH_SIDES = "both"
 """The `side` in that table of a file that the training side and the held-out side both get."""
-READING_KEYS = ("caption_extension", "caption_lines", "frame_rate", "levels", "sequences", "transparency")
+READING_KEYS = ("axes", "caption_extension", "caption_lines", "frame_rate", "levels", "sequences", "transparency")
 """Keys of a dataset that say how its files are read. The audit of a split must be given the same."""
 
 

@@ -26,6 +26,7 @@ def audit(training: Iterable[Video], samples: Iterable[Video], settings: Setting
     """Decide for every sample whether it is memorized. `run` holds the features, and saves the results."""
     # 1. Extract the descriptors and the optical flow of every video.
     corpus = run.as_corpus(extract(training, settings))
+    run.check_training()
     queries = run.as_queries("generated", extract(samples, settings))
 
     # 2. Search the training videos that are closest to each sample, by content and by motion.

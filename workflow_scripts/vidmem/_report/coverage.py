@@ -28,6 +28,7 @@ from .._datasets.reading import Wanted
 from .._datasets.recording import SLACK_S, Recording
 from .._datasets.samples.listing import list_made
 from .._datasets.samples.provenance import file_of, may_be_sheet
+from .._decide.prompts import NAMED_PROMPT
 from .._decide.results import Results
 from .._metrics.registry import GSSCD
 from .._video.files import POINTER
@@ -37,7 +38,7 @@ from .._video.reels import ANIMATION
 from .._video.size_limits import TOO_LARGE
 from ..errors import VidmemError
 from .covered_videos import NAMED, CoveredVideos, partial_keys
-from .named_arrays import named_sample_arrays, named_training_arrays
+from .left_out import left_out_of_samples, left_out_of_training
 from .searched_part import part_key
 
 ASKED = 1000
@@ -60,7 +61,7 @@ def coverage_of(run: Results, name: str) -> dict[str, Any]:
             ClipShards.of(samples), lambda ids: (one.item for one in list_made(name, model) if one.item.clip_id in ids)
         )
     generated |= unread_keys([samples]) | _excluded([model]) | unsplit_sheets(samples)
-    generated |= named_sample_arrays(name, model, samples)
+    generated |= left_out_of_samples(name, model, samples)
     return real | {"generated": generated} | _how_compared(run, corpus) | part_key(run, corpus)
 
 
@@ -76,7 +77,7 @@ def _of_corpus(run: Results, corpus: str) -> dict[str, Any]:
     training = (clips[clips["split"].isin(REFERENCE_SPLITS)] for clips in shards.each("split", "reason", "provenance"))
     absent = unread_keys(training) | _excluded(source for source in sources if source["split"] != "heldout")
     if any(map(has_own_files, sources)):
-        absent |= named_training_arrays(shards.each("split", "reason", "provenance"))
+        absent |= left_out_of_training(shards.each("split", "reason", "provenance"))
     if is_whole(run.settings):
         videos = _of_videos(run, f"corpus-{corpus}", corpus, REFERENCE_SPLITS)
         return {"training": videos.coverage() | absent, "sha256": videos.sha256()}
@@ -208,6 +209,8 @@ def add_reading(verdict: dict[str, Any], run: Results, name: str) -> None:
         "training": list(run.compute_once(lambda: _marks(real, sources), ("read as", model["corpus"]))),
         "generated": _marks([run.clips(f"generated-{name}")], [model]),
     }
+    if run.clips(f"generated-{name}")["prompt_id"].str.startswith(NAMED_PROMPT).any():
+        verdict["read_as"]["generated"].append("named_prompts")
     if model["kind"] == "diffusers":
         from .._models.prompts.sample_prompts import n_changed
 

@@ -9,10 +9,10 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from .._datasets.folders.trainer_folders import REGULARIZATION
 from .._datasets.samples.provenance import file_of
 from .._decide.results import Results
 from .._decide.table import RARE_SCENE, is_contested
+from .._duplicates.examples.trainer_folders import REGULARIZATION
 from .._metrics.registry import KINDS
 from .._pipeline.decide import findings_of, matched_clips
 from .._verify.grades import DECIDED, TEMPLATE, template_words

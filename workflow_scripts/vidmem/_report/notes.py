@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 from .._base.text import on_one_line, percent, sentence, short_name, some
 from .._calibrate.threshold_choice import COUNTS_SOURCES
 from .._config.first_pass import SMALL_PRESET
+from .._datasets.arrays.set_axes import AXES_HINT, UNCERTAIN_AXES
 from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, WORDS
 from .._decide.rules import GRID_REMEDY
 from .._metrics.registry import KINDS, REGIONS
@@ -145,7 +146,10 @@ def _coverage(model: Model) -> Iterator[Note]:
         yield Note("unsplit_sheets", NOT_COMPARED, {"n": count}, f"{sentence(sheets)} {GRID_REMEDY}")
     for side in SIDES:
         yield from _left_out(coverage[side], side)
-        yield from named_array_notes(coverage[side], side)
+        yield from left_out_notes(coverage[side], side)
+        if UNCERTAIN_AXES in model.get("read_as", {}).get(side, ()):
+            text = f"Some arrays of the {HELD[side]} could be images or videos. If the counts are wrong, {AXES_HINT}."
+            yield Note("uncertain_axes", EXPLAINS, {}, text)
     if (recall := coverage.get("recall")) and recall["n"]:
         text = f"Self-test: {recall['found']} of {recall['n']} edited excerpts are found by content"
         if (loss := round(recall["mean_loss"] or 0, 2)) > 0:
@@ -190,7 +194,7 @@ def _left_out(covered: Mapping[str, Any], side: str) -> Iterator[Note]:
         yield Note("without_flow", NOT_COMPARED, {"n": lost}, text)
 
 
-def named_array_notes(covered: Mapping[str, Any], side: str) -> Iterator[Note]:
+def left_out_notes(covered: Mapping[str, Any], side: str) -> Iterator[Note]:
     what = "samples" if side == "training" else "real images"
     texts = {
         "held_out_arrays": "Held out for the baseline, because the name says test or validation data",
@@ -201,6 +205,12 @@ def named_array_notes(covered: Mapping[str, Any], side: str) -> Iterator[Note]:
         listed = ", ".join(names[:NAMED]) + " and more" * (len(names) > NAMED) or "some arrays"
         text = f"{texts[key]}: {listed}. If that is wrong, name the array with --include, or with include= in Python."
         yield Note(key, NOT_COMPARED, {"n": len(names)}, text)
+    for found in covered.get("left_out", ()):
+        listed = ", ".join(short_name(name, 60) for name in found["files"][:NAMED])
+        if found["n"] > NAMED:
+            listed += f" and {found['n'] - NAMED:,} more"
+        text = f"Left out of the {HELD[side]} ({found['reason']}): {listed}. If that is wrong, use --include or include=."
+        yield Note("left_out", NOT_COMPARED, {"n": found["n"]}, text)
 
 
 def review_notes(model: Model) -> Iterator[Note]:

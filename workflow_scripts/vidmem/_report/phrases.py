@@ -10,7 +10,7 @@ from typing import Any
 
 from .._base.text import clock, on_one_line, percent, short_name
 from .._config.coverage import has_only_pairs
-from .._datasets.folders.trainer_folders import REGULARIZATION
+from .._duplicates.examples.trainer_folders import REGULARIZATION
 from .._verify.grades import SCENE
 
 SIDES = {"training": "training videos", "generated": "samples"}

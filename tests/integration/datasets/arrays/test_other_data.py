@@ -9,8 +9,8 @@ import pytest
 from array_files import Tensor, idx_bytes, npy_bytes, npz_bytes, safetensors_bytes, torch_bytes, zip_bytes
 from trainer_folders import fill, footage, grid, listed, view
 from vidmem._compat.older_audits import with_other_reading
-from vidmem._datasets.folders.folder import NO_FOOTAGE
 from vidmem._datasets.items.item import UNREAD, UNREAD_ARRAYS
+from vidmem._datasets.roles.reasons import NO_FOOTAGE
 from vidmem._datasets.samples.listing import list_made
 
 

@@ -12,8 +12,8 @@ import pytest
 
 from long_videos import write
 from trainer_folders import POINTER, encoded, fill, footage, listed, pan, read_all, view
-from vidmem._datasets.folders.folder import NO_FOOTAGE
 from vidmem._datasets.items.item import UNREAD
+from vidmem._datasets.roles.reasons import NO_FOOTAGE
 
 FILES = {"5_sks cat/a.png": view(0), "5_sks cat/a.caption": "a cat", "b.png": view(1), "notes.md": "nothing",
          "metadata.csv": "file_name,text\nb.png,a cup\n"}  # fmt: skip

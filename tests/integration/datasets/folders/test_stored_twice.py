@@ -154,7 +154,7 @@ def test_the_files_get_the_prompts_and_the_repeat_is_told():
     found = items(captions="sidecar")
     assert [item.caption for item in found if not item.problem] == ["a cat", "a dog"]
     lines = folder_lines("Samples", {"path": "."}, found, "prompt")
-    assert lines[1:] == ["  stored twice, counted once: out.npz repeats 2 items, such as out/000000.png (include)"]
+    assert lines[2:] == ["  second form: 1, such as out.npz: the same pixels as other items (--include)"]
 
     def verdict(marks):
         model = {"read_as": {"generated": marks}, "prompts": [], "content": {}}

@@ -109,7 +109,7 @@ STORED = {
 def test_a_prompt_in_metadata_is_that_of_the_image_or_of_its_video(tmp_path, program, text):
     content = STORED[program](text)
     found = footage(fill(tmp_path, {"a.png": content, "b.png": content, "b.mp4": b"x"}))
-    assert {name: item.caption for name, item in found.items()} == {"a.png": text, "b.mp4": text}
+    assert {name: item.caption for name, item in found.items()} == {"a.png": text, "b.mp4": text, "b.png": text}
 
 
 @pytest.mark.parametrize("program", STORED)

@@ -7,7 +7,7 @@ import pandas as pd
 import pytest
 
 from training_sets import LAYOUTS, content_of, examples_in, files_of_example, json_lines, split_set, write_set
-from vidmem._datasets.folders.trainer_folders import REGULARIZATION, SAMPLE
+from vidmem._duplicates.examples.trainer_folders import REGULARIZATION, SAMPLE
 from vidmem._duplicates.set_summary import possible_pairs
 
 

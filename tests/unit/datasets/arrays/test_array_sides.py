@@ -1,8 +1,14 @@
 """The names of arrays give roles only where several sides lie together. FILE:KEY stands for an array in a file."""
 
+from pathlib import Path
+from types import SimpleNamespace
+
 import pytest
 
-from vidmem._datasets.folders.array_sides import NAMED_ARRAYS, sides_of
+from vidmem._datasets.folders.assignment import Roles
+from vidmem._datasets.folders.tree import matcher
+from vidmem._datasets.roles.reasons import NAMED_ARRAYS
+from vidmem._datasets.roles.sides import Entry
 
 SPLITS = [
     ("mnist.npz:x_train", "mnist.npz:x_test mnist.npz:x_val"),
@@ -23,11 +29,14 @@ SPLITS = [
 
 
 def roles(names, others="", **keys):
-    pairs = [name.partition(":")[::2] for name in names.split()]
-    sides = sides_of(pairs, {"split": "member"} | keys, others.split())
-    has_roles = any(side.problem or side.split != keys.get("split", "member") for side in sides)
-    assert all((NAMED_ARRAYS in side.read_as) == has_roles for side in sides)
-    return ["left out" if side.problem else side.split for side in sides]
+    arrays = [Entry(*name.split(":")) for name in names.split()]
+    tree = SimpleNamespace(name=Path.as_posix, included=matcher(keys.get("include", ())))
+    assigned = Roles({"split": "member"} | keys, tree, {name: Path(name) for name in others.split()}, [])
+    assigned.assign(arrays, [], [], None)
+    sides = [assigned.of(array.path) for array in arrays]
+    has_roles = any(side.problem or side.split for side in sides)
+    assert all((NAMED_ARRAYS in side.marks) == has_roles for side in sides)
+    return ["left out" if side.problem else side.split or keys.get("split", "member") for side in sides]
 
 
 def each(names, role):

@@ -10,11 +10,11 @@ from PIL import Image
 
 from event_logs import EVENTS, GOLDEN, SCALARS, TENSORFLOW, TORCH, record_ends
 from trainer_folders import POINTER, encoded, fill, footage, listed, view
-from vidmem._datasets.folders.folder import NO_FOOTAGE, SAVED_INPUT
 from vidmem._datasets.formats.event_files import list_images
 from vidmem._datasets.items.item import UNREAD
 from vidmem._datasets.reading import Wanted
 from vidmem._datasets.recording import Recording
+from vidmem._datasets.roles.reasons import NO_FOOTAGE, REAL_BESIDE_SAMPLES
 from vidmem._datasets.samples.listing import digest_made, list_made
 from vidmem.errors import ClipError
 
@@ -63,7 +63,7 @@ def test_a_tag_can_be_excluded(tmp_path):
 def test_logged_inputs_are_no_samples(tmp_path):
     content = TENSORFLOW + TENSORFLOW.replace(b"samples", b"targets")
     found = listed(fill(tmp_path, {EVENTS: content}), of_samples=True)
-    assert [item.problem for item in found.values()] == ["", "", SAVED_INPUT, SAVED_INPUT]
+    assert [item.problem for item in found.values()] == ["", "", REAL_BESIDE_SAMPLES, REAL_BESIDE_SAMPLES]
 
 
 @pytest.mark.parametrize("content", [TORCH, TORCH[:5000]], ids=["whole", "cut"])

@@ -86,7 +86,7 @@ def test_a_corpus_of_images_keeps_every_frame(tmp_path, schema):
 def test_the_inventory_says_how_to_read_a_handful_of_images_as_a_video(tmp_path, schema):
     on_white = np.pad(pan(0, 4), ((0, 0), (32, 32), (32, 32), (0, 0)), constant_values=255)
     fill(tmp_path, {f"t/{number:02}.jpg": image for number, image in enumerate(on_white)} | {"m/a.png": view(0)})
-    assert inventory(configured(schema, "t", "m"))[1] == (
+    assert inventory(configured(schema, "t", "m"))[2] == (
         "  read as: 4 numbered images as photographs, though they could be frames, such as 00.jpg "
         '(--sequences always, or sequences="always" in Python, reads them as a video)'
     )
@@ -101,13 +101,16 @@ def test_the_inventory_says_what_was_understood(tmp_path, schema):
     fill(tmp_path / "m", {"a.png": grid([*map(view, range(4))], 2, 2), "b.webp": animated(pan(0, 4), "webp", duration=250)})
     assert inventory(configured(schema, "t", "m")) == [
         "Training data t: 2 videos (3.0 s), 1 image, 1 caption",
+        "  training item: 3, such as 10_cat/a.png: images and videos (--exclude)",
+        "  other data: 1, such as .thumbnails/a.png: hidden (--include)",
+        "  other data: 1 (2.0 kB), such as 10_cat/a.safetensors: no images or videos",
+        "  NOT READ: 1 (130 bytes), such as lost.mp4: a Git LFS pointer and not the file itself: run git lfs pull (--exclude)",
+        "  NOT READ: 1 (3.0 kB), such as more [2J.7z: a format that is not read: unpack it (--exclude)",
         "  read as: 1 video of single frames at 8 Hz, such as walk (sequences, frame_rate); 1 caption from .caption or .json "
         "files (caption_extension); repeats of 1 item from the names of folders, such as 10 for 10_cat/a.png (repeats); "
         "1 of 1 opened image on white (transparency)",
-        "  ignored: 1 hidden image of 10 bytes, such as .thumbnails/a.png (include); 1 .safetensors file of 2.0 kB",
-        "  NOT READ: lost.mp4 (130 bytes), a Git LFS pointer and not the file itself: run git lfs pull; "
-        "more [2J.7z (3.0 kB), a format that is not read: unpack it",
         "Samples m: 1 video (1.0 s), 4 images",
+        "  sample: 5, such as a.png (row 1, column 1): images and videos (--exclude)",
         "  read as: 1 animated image as video; 4 tiles of 1 grid, such as a.png (grid)",
     ]
 

@@ -9,10 +9,10 @@ import pytest
 from array_files import cifar_python_bytes, npy_bytes, npz_bytes, tar_bytes
 from trainer_folders import fill, listed, view
 from vidmem._api.inputs import many_items
-from vidmem._datasets.folders.array_sides import array_name
+from vidmem._datasets.items.places import array_name
 from vidmem._datasets.listing import listed_items
 from vidmem._datasets.samples.listing import as_source
-from vidmem._report.named_arrays import named_sample_arrays, named_training_arrays
+from vidmem._report.left_out import left_out_of_samples, left_out_of_training
 from vidmem._workflow.setup.folder_audit import audit_of, completed_config
 from vidmem._workflow.setup.given_sets import real_set, sample_sets
 from vidmem._workflow.setup.inventory import inventory
@@ -88,12 +88,12 @@ def test_real_images_are_no_samples_beside_a_damaged_file(root, tmp_path):
 def test_the_inventory_and_the_verdict_name_the_arrays(root):
     config = settled(root, ["all.npz", "run"])
     lines = inventory(config)
-    assert "  held out by name: all.npz/x_test: 3 items (include)" in lines
-    assert "  left out by name: train.npy: real images beside samples (include)" in lines
+    assert "  held out: 3, such as all.npz/x_test#0: named as test data, beside training data (--include)" in lines
+    assert "  real data among samples: 1, such as train.npy: named as real data (--include)" in lines
     rows = [
         (item.split, item.problem, json.dumps({"file": name, "read_as": item.read_as}))
         for name, item in listed(root / "all.npz").items()
     ]
     clips = pd.DataFrame(rows, columns=["split", "reason", "provenance"])
-    assert named_training_arrays([clips]) == {"held_out_arrays": ["all.npz/x_test"], "left_out_arrays": ["all.npz/samples"]}
-    assert named_sample_arrays("generated", config["models"]["generated"], clips) == {"left_out_arrays": ["train.npy"]}
+    assert left_out_of_training([clips]) == {"held_out_arrays": ["all.npz/x_test"], "left_out_arrays": ["all.npz/samples"]}
+    assert left_out_of_samples("generated", config["models"]["generated"], clips) == {"left_out_arrays": ["train.npy"]}

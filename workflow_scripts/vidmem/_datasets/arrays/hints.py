@@ -8,25 +8,14 @@ from __future__ import annotations
 import posixpath
 import re
 
+from ..roles.vocabulary import IMAGES, OTHER_DATA, WEIGHTS
+
 PARAMETER = re.compile(
     r"(weight|bias|kernel|running_(mean|var))$|(^|/)(\w*state_dict|optimizer\w*|shadow_params|state/\d+)/|\.weight[./_]"
     r"|^(lora_(unet|te\d?|transformer)|lycoris)_\w+\.|\.(lokr|hada|oft)_"
 )
 """Keys of a network's weights and of an optimizer's state."""
-LATENTS = frozenset("latent z moment posterior feature feat cache cached precomputed".split())
-MASKS = frozenset("mask label seg segmentation annotation".split())
-OTHER_DATA = (LATENTS | MASKS).union(
-    "embed embedding emb hidden pooled token id logit activation act pool attention attn noise eps".split(),
-    "mu sigma cov mean std stat statistic loss losse score distance index indice timestep".split(),
-    "flow depth pose keypoint action audio mel".split(),
-)
-"""Words, without a final s, for what trainers and evaluation scripts store beside images."""
-WEIGHTS = frozenset(
-    "model weight checkpoint ckpt snapshot network net unet vae transformer encoder lora adapter ema best last latest final "
-    "optimizer optim opt scheduler scaler sampler state rng arg tokenizer param variable step epoch".split()
-)
 WEIGHT_ENDINGS = (".ckpt", ".safetensors", ".pth", ".pth.tar", ".pt.tar", ".keras", ".onnx", ".onnx_data", ".gguf")
-IMAGES = frozenset("image img video frame sample pixel generated generation gen fake batch".split())
 CACHE_FOLDER = re.compile(r"(^|/)(([^/]*[-_])?(caches?|latents)|cache[-_][^/]*|latent)/", re.I)
 """Folders in which trainers keep what they have computed of the training data."""
 WEIGHT_SHARD = re.compile(r"(/d/[0-9a-f]{32}|\.distcp|\.weight/\w+\.pt)$")

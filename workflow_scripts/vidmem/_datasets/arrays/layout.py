@@ -7,8 +7,10 @@ from typing import NamedTuple
 
 import numpy as np
 
+from ..items.guesses import spread
 from .containers.stored import StoredArray, copied
 from .neighbours import SMOOTH, any_difference, difference, is_smooth, lines_along, numbers, share_edges
+from .set_axes import Shows
 
 SIDE = 16
 """Fewest pixels of the side of a frame."""
@@ -77,6 +79,13 @@ def layout_of(shape: tuple[int, ...], dtype: np.dtype) -> Layout | None:
     return Layout(axes, shape) if (axes := axes_of(shape, dtype)) else None
 
 
+def stated_layout(shape: tuple[int, ...], axes: str) -> Layout | None:
+    """The layout that the key `axes` states; None if a shape does not fit it."""
+    layout = Layout(axes, shape)
+    fits = len(axes) == len(shape) and layout.size("C") in (1, 3, 4) and min(layout.size("H"), layout.size("W")) >= SIDE
+    return layout if fits else None
+
+
 def find_layout(stored: StoredArray, sequences: str) -> Layout | None:
     """The layout of an array, by its values where its shape allows several; None if it has none that is read.
 
@@ -97,11 +106,11 @@ def find_layout(stored: StoredArray, sequences: str) -> Layout | None:
         return _unfolded(stored.read()) or layout
     if layout.axes == "NHW" and _has_items_last(stored.read()):
         return Layout("HWN", shape)
-    if layout.axes == "CHW" and shape[0] == 4 and not share_edges(stored.read()):
-        return Layout("NHW", shape)
+    if layout.axes in ("CHW", "CTHW") and shape[0] == 4 and not has_colours(stored.read(), layout):
+        layout = Layout(f"N{layout.axes[1:]}", shape)
     # The Python calls store a video as a batch of one, and forbid guesses.
     is_stated = sequences == "always" or (sequences == "never" and layout.size("N") == 1)
-    if layout.size("T") > 1 and not is_stated and _has_unrelated_frames(stored.read(), layout):
+    if layout.size("T") > 1 and not is_stated and what_axis_shows(stored.read(), layout, "T") == Shows.IMAGES:
         return Layout(layout.axes.replace("T", "N"), shape)
     return layout
 
@@ -109,6 +118,22 @@ def find_layout(stored: StoredArray, sequences: str) -> Layout | None:
 def shows_pictures(array: np.ndarray, layout: Layout) -> bool:
     """Whether the frames of a stored array are smooth along their rows and columns."""
     return is_smooth(array.reshape(layout.shape), layout.axes.index("W"), layout.axes.index("H"))
+
+
+def has_colours(array: np.ndarray, layout: Layout) -> bool:
+    """Whether the channels of some frames have the same edges, as colours do, and no separate grey images."""
+    return any(share_edges(np.moveaxis(frame, -1, 0)) for frame in _some_frames(array, layout))
+
+
+def has_alpha(array: np.ndarray, layout: Layout) -> bool:
+    """Whether the fourth channel of bytes is even, or mostly opaque or transparent, and so no further grey image."""
+    planes = (frame[..., 3] for frame in _some_frames(array, layout))
+    return all(np.isin(plane, (0, plane.max())).mean() > 0.5 for plane in planes)
+
+
+def _some_frames(array: np.ndarray, layout: Layout) -> list[np.ndarray]:
+    places = spread(range(layout.size("N") * layout.size("T")), 3)
+    return [layout.frame(array, *divmod(place, layout.size("T"))) for place in places]
 
 
 def _unfolded(array: np.ndarray) -> Layout | None:
@@ -144,11 +169,13 @@ def _has_items_last(array: np.ndarray) -> bool:
     return first >= SIDE and (first == second != last or not is_smooth(array, 2)) and is_smooth(array, 1, 0)
 
 
-def _has_unrelated_frames(array: np.ndarray, layout: Layout) -> bool:
-    """Whether what seems to be a batch of videos is a stack of batches of images."""
+def what_axis_shows(array: np.ndarray, layout: Layout, letter: str) -> Shows:
+    """Whether the images along an axis are unrelated, or as alike as frames are."""
     step = -(-max(layout.size("H"), layout.size("W")) // 32)
     index = tuple(slice(None, None, step) if axis in "HW" else slice(8) for axis in layout.axes)
-    lines = np.moveaxis(numbers(array[index]), layout.axes.index("T"), -1)
+    lines = np.moveaxis(numbers(array.reshape(layout.shape)[index]), layout.axes.index(letter), -1)
     contrast = any_difference(lines.ravel())
     least = np.clip(0.9 * any_difference(lines), ALIKE * contrast, UNRELATED * contrast)
-    return bool(difference(lines) > least) and shows_pictures(array, layout)
+    if difference(lines) > least and shows_pictures(array, layout):
+        return Shows.IMAGES
+    return Shows.PERHAPS_FRAMES if difference(lines) < ALIKE * contrast / 2 else Shows.NOTHING

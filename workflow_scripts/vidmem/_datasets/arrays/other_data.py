@@ -10,20 +10,10 @@ from typing import NamedTuple
 import numpy as np
 
 from ..formats.embedded import shows_images
+from ..roles.vocabulary import LATENTS, MASKS, OTHER_DATA
 from .containers.stored import StoredArray, copied
-from .hints import (
-    CACHE_FOLDER,
-    LATENTS,
-    MASKS,
-    OTHER_DATA,
-    PARAMETER,
-    SET_OF_IMAGES,
-    file_words,
-    folder_words,
-    suggests_images,
-    words_of,
-)
-from .layout import SIDE, USUAL_ROWS, Layout, shows_pictures
+from .hints import CACHE_FOLDER, PARAMETER, SET_OF_IMAGES, file_words, folder_words, suggests_images, words_of
+from .layout import SIDE, USUAL_ROWS, Layout, layout_of, shows_pictures
 from .neighbours import correlation, is_smooth, lines_along, numbers, share_edges
 
 SMALLEST_SIDE = 8
@@ -49,6 +39,7 @@ class Setting(NamedTuple):
         namesake: gives uint8 [H, W, 3] of the image or video whose name the file has; None without such a file.
         of_samples: whether the file lies among samples, and not among real data.
         is_beside_image: whether its namesake is an image, and no video.
+        shares_stem: whether an image or a video in any folder has its name.
     """
 
     file: str
@@ -56,12 +47,28 @@ class Setting(NamedTuple):
     namesake: Callable[[], np.ndarray | None] | None
     of_samples: bool
     is_beside_image: bool = False
+    shares_stem: bool = False
 
 
 def is_weight(key: str, stored: StoredArray) -> bool:
     """Whether an array belongs to a network or an optimizer. The filters of a patch embedding would pass for images."""
     is_kernel = len(stored.shape) == 4 and stored.shape[2:] == (3, 3)  # the only sign in a bare list of weights
-    return not SET_OF_IMAGES.fullmatch(key) and (stored.is_parameter or is_kernel or bool(PARAMETER.search(key)))
+    if SET_OF_IMAGES.fullmatch(key):
+        return False
+    return (
+        stored.is_parameter
+        or is_kernel
+        or (bool(PARAMETER.search(key)) and not ({".", "/"}.isdisjoint(key) and _has_pixels(stored)))
+    )
+
+
+def _has_pixels(stored: StoredArray) -> bool:
+    """Filters may be smooth, but are small numbers around 0."""
+    layout = layout_of(stored.shape, stored.dtype) if len(stored.shape) > 2 else None
+    if layout is None or not shows_pictures(stored.read(), layout):
+        return False
+    values = lines_along(stored.read(), -1)
+    return bool(values.min() >= 0 or values.std() > 0.25)
 
 
 def has_layers(arrays: Iterable[StoredArray]) -> bool:
@@ -106,13 +113,37 @@ def is_other_data(key: str, stored: StoredArray, layout: Layout | None, setting:
         return True
     if layout is None or layout.axes == "HW":
         return is_suggested or is_sidecar or _is_noise(stored, layout) or _repeats_namesake(stored, layout, setting)
-    if words & MASKS and _has_classes(stored):
+    if words & MASKS and has_classes(stored):
         return True
     if is_suggested and layout.size("C") == 1 and _is_map(words, layout):
         return True
     if is_suggested or (setting.namesake is not None and layout.size("N") * layout.size("T") == 1):
         return not shows_pictures(stored.read(), layout) or _repeats_namesake(stored, layout, setting)
     return _is_noise(stored, layout)
+
+
+def rests_on_name(key: str, stored: StoredArray, layout: Layout | None, setting: Setting) -> bool:
+    """Whether other data shows images, and would be read under a plain name."""
+    if layout is None or not shows_pictures(stored.read(), layout):
+        return False
+    is_named_latent = words_of(f"{setting.file} {key}") & (LATENTS | {"vae", "mean"})
+    if is_named_latent and (_has_latent_channels(stored) or key.startswith("latents_")) and _has_latent_values(stored):
+        return False
+    return not is_other_data("", stored, layout, setting._replace(file=""))
+
+
+def has_latent_shape(stored: StoredArray, layout: Layout | None, setting: Setting) -> bool:
+    """Whether an array has the latents of other items, whatever it is called. Among samples, they may be undecoded ones."""
+    if len(stored.shape) < 3 or not _has_latent_channels(stored):
+        return False
+    is_of_videos = len(stored.shape) == 5 and layout is None and stored.shape[-1] > 4
+    if is_of_videos and setting.shares_stem and stored.shape[0] == 1:
+        return bool(lines_along(stored.read(), -1).min() < -1)
+    if setting.of_samples or not _has_latent_values(stored):
+        return False
+    if setting.shares_stem:
+        return layout is None or "C" not in layout.axes or stored.shape[0] == 1
+    return is_of_videos and stored.shape[1] > 4  # volumes of four MRI contrasts have such values, too
 
 
 def _is_random_state(stored: StoredArray) -> bool:
@@ -138,7 +169,8 @@ def _is_batch_of_other_channels(stored: StoredArray) -> bool:
     return math.prod(shape[:-3]) > 1 and bool({2, 4} & {shape[-3], shape[-1]})
 
 
-def _has_classes(stored: StoredArray) -> bool:
+def has_classes(stored: StoredArray) -> bool:
+    """Whether an array has as few distinct values as masks and labels do."""
     return len(np.unique(lines_along(stored.read(), -1))) <= MOST_CLASSES
 
 
@@ -195,13 +227,13 @@ def _is_noise(stored: StoredArray, layout: Layout | None) -> bool:
         values = lines_along(array.reshape(-1), 0)
         is_sorted = bool((np.diff(values) >= 0).all())
         is_encoded = shows_images(copied(array.reshape(-1)[:64]).tobytes())
-        return not is_encoded and (is_sorted or _has_classes(stored) or not is_smooth(array.reshape(-1), 0))
+        return not is_encoded and (is_sorted or has_classes(stored) or not is_smooth(array.reshape(-1), 0))
     if layout and shows_pictures(array, layout):
         return False
     if layout is None and any(is_smooth(array, axis) for axis in _possible_rows(shape)):
         return False
     if is_table:
-        return stored.dtype != np.uint8 or (layout is None and _has_classes(stored))
+        return stored.dtype != np.uint8 or (layout is None and has_classes(stored))
     is_tokens = len(shape) == 3 and shape[1] != shape[2]
     is_signed = stored.dtype.kind == "f" and lines_along(array, -1).min() < 0
     is_empty_prompt = is_tokens and stored.dtype.kind == "f" and shape[0] == 1 and not lines_along(array, -1).any()

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Sequence
 from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
+import cv2
 import numpy as np
 
 from ..._base.machine.faults import raise_if_machine_fault
@@ -39,6 +41,11 @@ Content = File | np.ndarray | Reel
 """An array is an image, uint8 [1, H, W, 3]."""
 MARKED = 16
 """Frames of a reel that enter its fingerprint."""
+MOMENTS = np.linspace(0, 1, 64).tolist()
+"""Fractions of its length at which a video is compared with another form of it."""
+MEAN_THUMBNAIL_DIFFERENCE = 5
+MAX_THUMBNAIL_DIFFERENCE = 32
+"""Grey levels by which the thumbnails of two encodings of a frame may differ: on average, and anywhere."""
 
 
 def content_at(place: Place, look: Look = USUAL) -> Content:
@@ -151,15 +158,48 @@ def _of_array(
 
 def glimpses(place: Place, times: tuple[float, ...] = (0.0,), look: Look = USUAL) -> list[np.ndarray]:
     """An image, or the frames of a video at some seconds: uint8 [H, W, 3] each; [] if it cannot be read."""
+    return _decoded(place, lambda length: times, look, lambda frame: frame)
+
+
+def first_frame(place: Place) -> np.ndarray | None:
+    """The first of `glimpses`, or None."""
+    return next(iter(glimpses(place)), None)
+
+
+def thumbnails(place: Place, moments: Sequence[float] = (0.0,)) -> list[np.ndarray]:
+    """The same at fractions of a video's length, so that its frame rate does not matter, as uint8 [16, 16, 3]."""
+
+    def times(length: float) -> list[float]:
+        return [min(length * moment, max(0.0, length - 0.005)) for moment in moments]
+
+    return _decoded(place, times, USUAL, lambda frame: cv2.resize(frame, (16, 16), interpolation=cv2.INTER_AREA))
+
+
+def look_alike(one: Sequence[np.ndarray], other: Sequence[np.ndarray]) -> bool:
+    """Whether two series of thumbnails differ only as scaling and lossy compression make them."""
+
+    def is_among(frame: np.ndarray, others: Sequence[np.ndarray]) -> bool:
+        differences = (cv2.absdiff(frame, candidate) for candidate in others)
+        return any(own.max() <= MAX_THUMBNAIL_DIFFERENCE and own.mean() <= MEAN_THUMBNAIL_DIFFERENCE for own in differences)
+
+    # Files round their times, so a moment between two frames may give either.
+    return 0 < len(one) == len(other) and all(is_among(frame, other[max(0, at - 1) : at + 2]) for at, frame in enumerate(one))
+
+
+def _decoded(
+    place: Place, times: Callable[[float], Sequence[float]], look: Look, keep: Callable[[np.ndarray], np.ndarray]
+) -> list[np.ndarray]:
+    """`times` takes the length of a video in seconds, and `keep` gives what is kept of a frame."""
     try:
         content = content_at(place, look)
         if isinstance(content, np.ndarray):
-            return [content[0]]
+            return [keep(content[0])]
         if not isinstance(content, Reel) and is_picture(content, names_image(place)):
-            return [read_image(content, look).frames[0]]
+            return [keep(read_image(content, look).frames[0])]
         with open_footage(content, look) as video:
             painter = Painter(video, look)
-            return [painter.paint(shown, _as_it_is) for shown, _ in video.shown_at(times) if not shown.damaged]
+            frames = video.shown_at(times(video.length or 0.0))
+            return [keep(painter.paint(shown, _as_it_is)) for shown, _ in frames if not shown.damaged]
     except ImportError:
         raise
     except Exception as error:  # decoders may raise anything on a damaged file

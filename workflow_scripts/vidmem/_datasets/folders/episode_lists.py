@@ -16,8 +16,9 @@ from ..._base.machine.system import as_typed, relative
 from ...errors import VidmemError
 from ..items.item import Item, readable
 from ..items.places import Episode
+from ..roles.reasons import LEFTOVER
 from .caption_lists import json_of
-from .lerobot import LEFTOVER, Dataset
+from .lerobot import Dataset
 
 TRAINING = "training"
 ENDING = "-episodes.json"

@@ -35,18 +35,17 @@ from ..items.item import (
     readable,
 )
 from ..items.places import FRAMES, numbered, parse_part, part_text
+from ..roles.reasons import FORKED, HIDDEN, HIDDEN_ARRAYS, LATENT_SHAPES, MASK, NO_FOOTAGE, Assigned
 from ..trainers.other_trainers import OTHER_TRAINER
-from ..trainers.sample_names import read_paths
-from ..trainers.saved_inputs import saved_inputs
-from .array_files import ARRAY_FORMATS, ArrayFiles
-from .array_sides import OTHER_SIDE
+from .array_files import ArrayFiles
+from .assignment import Roles
 from .captions import Caption, FolderCaptions
 from .embedding_files import EMBEDDED_IMAGES, embedding_files, why_member_embeds
 from .folder_segments import FolderSegments
-from .lerobot import LEFTOVER, UNKNOWN_EPISODES, Episodes
+from .lerobot import UNKNOWN_EPISODES, Episodes
 from .logged_samples import LoggedSamples
-from .masks import masks_among
 from .media_tables import MediaTables
+from .repeated_videos import videos_once
 from .sequences import (
     FEWEST,
     KEPT_APART,
@@ -59,26 +58,15 @@ from .sequences import (
     rate_of,
     taken_apart,
 )
-from .stored_twice import STORED_TWICE, StoredTwice
+from .stored_twice import StoredTwice
 from .tiff_pages import page_items, stacks_among
-from .tree import HIDDEN, MASK, Tree, is_archive
-from .unread_files import is_dump, may_hold_footage, was_named, why_unknown, why_unread
+from .tree import ARRAYS, Tree, is_archive
+from .unread_files import has_latent_columns, is_dump, may_hold_footage, was_named, why_unknown, why_unread
 
 if TYPE_CHECKING:
-    import numpy as np
-
     from ..formats.archives import Member
 
 
-NO_FOOTAGE = "not one of"
-"""How the problem of a file begins that is no footage by its name."""
-FORKED = "macOS keeps attributes of a file in it"
-"""Problem of a file such as ._clip.mp4, which copies from a Mac have beside clip.mp4."""
-PREVIEW = "the preview of"
-"""How the problem of a picture begins that lies beside a video of its name."""
-SAVED_INPUT = "an input that a trainer saved beside its samples"
-SIDE_FILES = (NO_FOOTAGE, FORKED, PREVIEW, HIDDEN, MASK, LEFTOVER, SAVED_INPUT, STORED_TWICE, OTHER_SIDE)
-"""How the problems of files begin that are no images or videos of their own."""
 MONTHS = "january|february|march|april|may|june|july|august|september|october|november|december"
 NO_REPEATS = re.compile(rf"(128|224|256|384|512|640|720|768)_.*|[0-9]{{3}}_[A-Z]{{4,5}}|[0-9]+_(?i:{MONTHS})([^a-z].*)?", re.S)
 """Folders that are named after a resolution, by a camera, or after a day."""
@@ -118,35 +106,24 @@ class Folder:
         self.captions = FolderCaptions(self.tree.entries, wanted, source["captions"], self.tree, source)
         files = [entry.path for entry in self.tree.entries if entry.path.suffix.lower() in wanted]
         self._stems = {path.with_suffix(""): path for path in files}
-        videos = [path for path in files if path.suffix.lower() in VIDEO_SUFFIXES]
-        named = {name: video for video in videos for name in (video, video.with_suffix(""))}
-        images = (path for path in files if path.suffix.lower() in IMAGE_SUFFIXES) if videos else ()
-        shown = {path: named[stem] for path in images if (stem := path.with_suffix("")) in named}
-        self._video_of = {path: video for path, video in shown.items() if not self.tree.included(self.tree.name(path))}
-        self._preview_of = {video: path for path, video in self._video_of.items()}
-        found = (entry.path for entry in self.tree.entries if not entry.problem and entry.path.suffix.lower() in wanted)
-        visible = [path for path in found if not self.tree.is_hidden(path) and path not in self._video_of]
         loose = self.tree.loose_files()
         # A sample is a whole file, whatever the metadata that was saved with it says.
         described = loose if moves and not self._of_samples else []
         self._episodes = Episodes(source, self.tree, described)
-        visible = [path for path in visible if path not in self._episodes.leftovers]
         self._logged = LoggedSamples(source, self.tree, loose if self._of_samples else ())
-        self._of_trainer = read_paths([*map(self.tree.name, visible), *self._logged.names()]) if self._of_samples else {}
-        self._saved_inputs = {name: SAVED_INPUT for name in saved_inputs(self._of_trainer) if not self.tree.included(name)}
-        if self._saved_inputs:
-            visible = [path for path in visible if self.tree.name(path) not in self._saved_inputs]
         self._segments = FolderSegments(described)
         self._kept_apart = dict[Path, str]()
+        found = (entry.path for entry in self.tree.entries if not entry.problem and entry.path.suffix.lower() in wanted)
+        self._roles = Roles(source, self.tree, {self.tree.name(path): path for path in found}, self._logged.names())
         with Guesses("folder", self.tree.root / Path(source["path"]).name) as guesses:
-            self._masks = masks_among(self.tree, visible, guesses)
-            self._footage = [path for path in visible if path not in self._masks]
+            self._arrays = ArrayFiles(source | {"sequences": self.sequences}, self.tree, self._others, self._stems, guesses)
+            tables = (path for path in loose if path not in self._episodes.tables)
+            self._tables = MediaTables(source, self.tree, tables, guesses)
+            self._roles.assign(self._arrays.entries(), self._tables.entries(), self._episodes.leftovers, guesses)
+            self._arrays.decide(self._roles.of)
+            self._footage = [*self._roles.read_files().values()]
             self._stacks = stacks_among(self.tree, self._footage, guesses)
             self.videos = {frames.paths[0]: frames for frames in self._videos(guesses)}
-            self._arrays = ArrayFiles(source | {"sequences": self.sequences}, self.tree, self._others, self._stems, guesses)
-            self._tables = MediaTables(
-                source, self.tree, (path for path in loose if path not in self._episodes.tables), guesses
-            )
 
     def _matters(self, name: str, member: Member) -> bool:
         if Path(name).suffix.lower() in self.wanted or may_hold_footage(name, member):
@@ -165,7 +142,10 @@ class Folder:
         """What why_unread says of each visible file that is read neither as footage nor for captions."""
         read = {*self.captions.files, *self._tables.paths, *self._episodes.items, *self._arrays.paths}
         others = (path for path in self._others if path not in read)
-        return {path: "" if path in self._arrays.side_files else why_unread(self.tree, path, self._stems) for path in others}
+        return {path: "" if self._is_other_data(path) else why_unread(self.tree, path, self._stems) for path in others}
+
+    def _is_other_data(self, path: Path) -> bool:
+        return path in self._arrays.side_files or (not self._of_samples and has_latent_columns(self.tree, path))
 
     @cached_property
     def _embedding(self) -> dict[Path, str]:
@@ -186,8 +166,9 @@ class Folder:
 
     def items(self) -> Iterator[Item]:
         """Yield an item for every image and video, and one with a problem for every other file but those of captions."""
-        repeats = StoredTwice(self.source, self.tree, self._footage, self._arrays.read_batches(), self._of_trainer)
-        yield from repeats.once(self._stored_items())
+        repeats = StoredTwice(self.source, self.tree, self._footage, self._arrays.read_batches(), self._roles.of_trainer)
+        items = repeats.once(self._stored_items())
+        yield from videos_once([*items], self.tree) if self._of_samples else items
 
     def _stored_items(self) -> Iterator[Item]:
         joined = {path for frames in self.videos.values() for path in frames.paths}
@@ -202,10 +183,10 @@ class Folder:
             elif entry.path in self._stacks:
                 yield from page_items(self._of_file(entry), self._stacks[entry.path])
             elif entry.path in self._logged.paths:
-                yield from self._logged.items(entry.path, self._saved_inputs)
+                yield from self._logged.items(entry.path, self._roles.of)
             elif entry.path in self._tables.paths:
-                yield from self._tables.items(entry.path)
-            elif entry.path in self._episodes.items and entry.path not in self._masks:
+                yield from self._tables.items(entry.path, self._roles.of)
+            elif entry.path in self._episodes.items and self._roles.of(self.tree.name(entry.path)).problem != MASK:
                 yield from self._of_episodes(entry)
             elif entry.path not in joined and entry.path not in self.captions.files:
                 item = self._of_file(entry)
@@ -237,31 +218,32 @@ class Folder:
         return make_item(self.source, readable(name), place.file, part=place.part, read_as=tuple(filter(None, marks)), **about)
 
     def _of_file(self, entry: Entry) -> Item:
-        path, problem = entry.path, entry.problem or self._problem_of(entry.path)
+        path = entry.path
+        name = self.tree.name(path)
+        role = self._roles.of(name)
+        problem = entry.problem or self._problem_of(path, role)
         if entry.status == "skipped":
             caption = Caption()
         else:
-            caption = self.captions.of_side_file(path) if problem else self.captions.of_file(path, self._preview_of.get(path))
+            caption = (
+                self.captions.of_side_file(path) if problem else self.captions.of_file(path, self._roles.preview_of.get(path))
+            )
         mark = "unread_files" if problem.startswith(UNREAD) else "side_files" if problem in (HIDDEN, MASK) else ""
         packed = UNREAD_ARCHIVES * (entry.problem.startswith(UNREAD) and is_archive(path.name))
         content = EMBEDDED_IMAGES * (problem.startswith(UNREAD) and path in self._embedding)
         if path in self._unknown or (self._unread.get(path) and is_dump(path.name) and not was_named(path)):
             content = UNREAD_ARRAYS
-        if path in self._arrays.formerly_read:
-            mark = mark or ARRAY_FORMATS
-        if not problem and self._has_named_inputs:
-            mark = "named_inputs"
         about = {"problem": problem, "status": entry.status or "skipped"}
-        return self._item(path, self.tree.name(path), self.tree.place(path), caption, mark, packed, content, **about)
+        marks = [mark, packed, content, *role.marks]
+        if problem.startswith(NO_FOOTAGE):
+            marks.append(HIDDEN_ARRAYS * (path.suffix.lower() in (*ARRAYS, ".pt", ".zip") and self.tree.is_hidden(path)))
+            marks += self._arrays.other_data.get(path, ())
+            marks.append(LATENT_SHAPES * (path in self._unread and has_latent_columns(self.tree, path)))
+        return self._item(path, name, self.tree.place(path), caption, *marks, **about)
 
-    @cached_property
-    def _has_named_inputs(self) -> bool:
-        """Whether inputs are left out that 0.4.0 took for samples. The gate must know why the samples differ."""
-        return any(parts.is_input for parts in self._of_trainer.values())
-
-    def _problem_of(self, path: Path) -> str:
+    def _problem_of(self, path: Path, role: Assigned) -> str:
         """Why a file is no image or video of its own; '' if it is one."""
-        hidden, ending = self.tree.is_hidden(path), path.suffix.lower()
+        ending = path.suffix.lower()
         if path.name.startswith(ATTRIBUTES):
             return FORKED
         if ending not in self.wanted:
@@ -269,13 +251,7 @@ class Folder:
             return (
                 f"{UNREAD}: {why}" if why else f"{NO_FOOTAGE} {' '.join(sorted(self.wanted & (USUAL_IMAGES | USUAL_VIDEOS)))}"
             )
-        if path in self._episodes.leftovers:
-            return LEFTOVER
-        if self.tree.name(path) in self._saved_inputs:
-            return SAVED_INPUT
-        if video := self._video_of.get(path):
-            return f"{PREVIEW} {readable(video.name)}"
-        return HIDDEN if hidden else MASK if path in self._masks else ""
+        return role.problem
 
     @cached_property
     def _repeats(self) -> Mapping[Path, tuple[int, str]]:
@@ -315,7 +291,7 @@ class Folder:
 
     def _are_samples_of_trainer(self, paths: Sequence[Path]) -> bool:
         """Whether numbered images are of several checkpoints, or of a trainer that is known to write no single frames."""
-        named = [parts for path in paths if (parts := self._of_trainer.get(self.tree.name(path)))]
+        named = [parts for path in paths if (parts := self._roles.of_trainer.get(self.tree.name(path)))]
         return len({(parts.step, parts.epoch) for parts in named}) > 1 or any(parts.trainer != OTHER_TRAINER for parts in named)
 
     def _by_prompt(self, paths: list[Path]) -> list[list[Path]]:
@@ -325,10 +301,7 @@ class Folder:
         return [list(run) for _, run in groupby(paths, prompt)] if several else [paths]
 
     def _continuity(self, paths: Sequence[Path], forced: bool) -> int:
-        def frame(number: int) -> np.ndarray | None:
-            from .contents import glimpses
-
-            return next(iter(glimpses(self.tree.place(paths[number]))), None)
+        from .contents import first_frame
 
         try:
             ends = [self.tree.content(path) for path in (paths[0], paths[-1])]
@@ -338,7 +311,9 @@ class Folder:
             return NONE
         if forced:
             return SMOOTH
-        how = continuity(len(paths), frame, [*map(self.tree.size, paths)], paths[0].name)
+        how = continuity(
+            len(paths), lambda at: first_frame(self.tree.place(paths[at])), [*map(self.tree.size, paths)], paths[0].name
+        )
         return SITTING if how and taken_apart(*ends) else how
 
     @cached_property

@@ -30,8 +30,6 @@ EPISODES = "episodes"
 """Mark of these items in Item.read_as."""
 UNKNOWN_EPISODES = "unknown_episodes"
 """Mark of a video that is read whole, because the folder meta does not say where its episodes lie."""
-LEFTOVER = "a frame that LeRobot left behind when it saved its episode"
-"""Problem of such a file. The loader never reads it, so it must not replace its episode as a duplicate."""
 NO_EPISODE = "LeRobot's folder meta names no episode for it"
 """How the reason begins for which a split leaves out other footage in a data set."""
 RECORDED_FRAME = re.compile(r"images/.+/episode[-_][0-9]+/frame[-_][0-9]+\.\w+")

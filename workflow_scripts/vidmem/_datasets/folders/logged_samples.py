@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path
 
 from ..formats.event_files import LoggedImage, list_images
 from ..items.item import UNREAD, Item, is_event_file, make_item, readable
 from ..items.places import EVENT, part_text
+from ..roles.reasons import Assigned
 from .tree import Tree
 
 EVENT_FILES = "event_files"
@@ -33,11 +34,12 @@ class LoggedSamples:
         """The names of all images."""
         return [name for path in self.paths for name, _ in self._named(path)]
 
-    def items(self, path: Path, problems: Mapping[str, str]) -> Iterator[Item]:
-        """The items of one of `paths`. `problems` says by their names why some images are no samples."""
+    def items(self, path: Path, role_of: Callable[[str], Assigned]) -> Iterator[Item]:
+        """The items of one of `paths`. `role_of` takes the name of an image."""
         for name, image in self._named(path):
             part = part_text(EVENT, image.ending == ".gif", image.offset, image.size, image.checksum)
-            yield make_item(self._source, name, str(path), part=part, problem=problems.get(name, ""), read_as=(EVENT_FILES,))
+            role = role_of(name)
+            yield make_item(self._source, name, str(path), part=part, problem=role.problem, read_as=(EVENT_FILES, *role.marks))
         logged = self._logged[path]
         if logged.problem:
             yield make_item(

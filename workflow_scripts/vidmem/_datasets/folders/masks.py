@@ -5,34 +5,30 @@ This module uses the standard library only, until a mask is opened.
 
 from __future__ import annotations
 
-import re
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Mapping
 from pathlib import Path
 
 from ..items.guesses import Guesses, spread
 from ..items.item import Place
+from ..roles.vocabulary import MASK_FOLDER, NAMED_MASK
 from .tree import Tree
 
-NAMED_MASK = re.compile(r"(.+?)[-_. ](?:masklabel|mask|matte|alpha)(?:[-_. ]?\d+)?|mask[-_. ](.+)", re.I | re.S)
-MASK_FOLDER = re.compile(
-    r"(^|/)(?!(no|with|without)[-_ ])(([^/]*[-_ ])?(masks?|mattes?)([-_ ][^/]*)?|annotations|segmentations?)/", re.I
-)
 PROBED = 8
 """If so many of the masks of a folder look like masks, the others are not opened."""
 
 
-def masks_among(tree: Tree, footage: Sequence[Path], guesses: Guesses) -> set[Path]:
+def masks_among(tree: Tree, files: Mapping[str, Path], guesses: Guesses) -> set[Path]:
     """The images and videos that are named as the mask of another one, and that look like a mask."""
-    names = {path: tree.name(path) for path in footage}
+    names = {path: name for name, path in files.items()}
     in_folders = {path for path, name in names.items() if MASK_FOLDER.search(name)}
-    stems = {path.stem for path in footage if path not in in_folders}
+    stems = {path.stem for path in names if path not in in_folders}
     named = defaultdict[Path, list[Path]](list)
-    for path, name in names.items():
+    for path in names:
         found = NAMED_MASK.fullmatch(path.stem)
         of = {Path(found[1] or found[2]).stem, found[1] or found[2]} if found else set()
         if not stems.isdisjoint(of | ({path.stem, Path(path.stem).stem} if path in in_folders else set())):
-            named[path.parent] += [] if tree.included(name) else [path]
+            named[path.parent] += [path]
 
     def is_mask(path: Path) -> bool:
         place = tree.place(path)

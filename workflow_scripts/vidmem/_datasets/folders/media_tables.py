@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -15,19 +15,19 @@ from ..formats.cells import PARQUET, Address, files_in, media_columns, open_tabl
 from ..items.guesses import Guesses
 from ..items.item import UNREAD, Item, Place, make_item, readable, scene_of
 from ..items.places import CELL, Row, part_text
-from ..items.side_words import split_by_name
+from ..roles.reasons import Assigned
+from ..roles.sides import Entry
+from ..roles.vocabulary import MASK_COLUMN
 from .caption_lists import CAPTIONS
 from .captions import LISTS
 from .masks import looks_like_mask
 from .tree import Tree
 
 TABLES = "tables"
-TEST_TABLES = "test_tables"
 MASK_COLUMNS = "mask_columns"
-"""Marks in Item.read_as: of all these items, of those that their file's name holds out, and of those with ignored masks."""
+"""Marks in Item.read_as: of all these items, and of those with ignored masks."""
 CAPTION = f"{CAPTIONS}|description|edit_prompt|instruction|edit_instruction|en_text"
 LABEL = "label|labels|fine_label|class|class_name|category"
-MASK_COLUMN = re.compile(r"(^|[^a-z])(masks?|mattes?|annotations?|segmentations?|labels?)([^a-z]|$)", re.I)
 MAX_GROUP_BYTES = 10**9
 """A column of a row group is read as a whole, so it has the limit of an archive's member."""
 
@@ -60,27 +60,29 @@ class MediaTables:
             if path.suffix.lower() == PARQUET and (survey := guesses.of("table", [path], lambda: _survey(path))):  # noqa: B023
                 self._surveys[path] = survey
         self.paths = self._surveys.keys()
-        self._has_training = any(split_by_name(tree.name(path)) == "member" for path in self.paths)
 
-    def items(self, path: Path) -> Iterator[Item]:
-        """The items of one of `paths`, column by column. Every row has at least one."""
+    def entries(self) -> list[Entry]:
+        """The columns with images or videos, and the damaged tables."""
+        columns = ((path, column) for path, survey in self._surveys.items() for column, *_ in survey.get("columns", [[""]]))
+        return [Entry(readable(self._tree.name(path)), column) for path, column in columns]
+
+    def items(self, path: Path, role_of: Callable[[str], Assigned]) -> Iterator[Item]:
+        """The items of one of `paths`, column by column. Every row has at least one. `role_of` takes the path of an entry."""
         name = readable(self._tree.name(path))
-        is_test = self._has_training and split_by_name(name) == "heldout" and not self._tree.included(name)
-        split = "heldout" if is_test else self._source["split"]
         survey = self._surveys[path]
+        columns = [Column(*values) for values in survey.get("columns", ())]
         try:
             if "problem" in survey:
                 raise ClipError(survey["status"], survey["problem"])
-            yield from self._rows(path, name, split, [Column(*values) for values in survey["columns"]])
+            yield from self._rows(path, name, columns, role_of)
         except ClipError as error:
+            split = role_of(f"{name}/{columns[0].name}" if columns else name).split
             about: dict[str, Any] = {"problem": f"{UNREAD}: {error.reason}", "status": error.status}
             yield make_item(self._source, name, str(path), split=split, read_as=("unread_files",), **about)
 
-    def _rows(self, path: Path, name: str, split: str, columns: Sequence[Column]) -> Iterator[Item]:
+    def _rows(self, path: Path, name: str, columns: Sequence[Column], role_of: Callable[[str], Assigned]) -> Iterator[Item]:
         read = [one for one in columns if not one.is_mask or self._tree.included(f"{name}/{one.name}")] or columns
-        marks = [TABLES]
-        if split != self._source["split"]:
-            marks.append(TEST_TABLES)
+        marks = []
         if len(read) < len(columns):
             marks.append(MASK_COLUMNS)
         texts = _texts(path)
@@ -88,11 +90,13 @@ class MediaTables:
             caption, noticed, label = texts[row]
             example = f"{name}#{row}"
             role = " ".join(map(str, address)) if len(read) > 1 or len(address) > 1 else ""
+            assigned = role_of(f"{name}/{column.name}")
             yield make_item(
                 self._source,
                 f"{example} ({role})" if role else example,
                 str(path),
-                split=split,
+                split=assigned.split,
+                problem=assigned.problem,
                 part=part_text(CELL, column.has_videos, row, address),
                 caption="" if self._source["captions"] == "none" else caption or label,
                 noticed=noticed,
@@ -101,7 +105,7 @@ class MediaTables:
                 role=role,
                 label=label,
                 row=Row(str(path), row + 1),
-                read_as=tuple(marks),
+                read_as=(TABLES, *assigned.marks, *marks),
             )
 
 

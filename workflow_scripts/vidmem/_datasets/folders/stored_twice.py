@@ -18,6 +18,7 @@ from ..._base.text import some
 from ...errors import ClipError
 from ..items.guesses import Guesses
 from ..items.item import IMAGE_SUFFIXES, Item, Place, make_item, names_image, readable
+from ..roles.reasons import STORED_TWICE
 from ..trainers.name_parts import ARRAY_SUFFIX, NameParts
 from ..trainers.sample_names import read_paths
 from .array_files import Listed
@@ -29,8 +30,6 @@ if TYPE_CHECKING:
 
     from ..arrays.repeated import Stored
 
-STORED_TWICE = "stored twice"
-"""How the problem of the item begins that stands for the repeats in an array."""
 COUNTED_ONCE = "repeated_arrays"
 """Mark in Item.read_as of the items of a set with such an array."""
 _SUFFIXES = re.compile(r"(\.[a-z]+)?(\.(gz|bz2|xz))?$", re.IGNORECASE)
@@ -103,7 +102,17 @@ class StoredTwice:
                 form = f"{posixpath.splitext(archive)[1]}/{form}"
                 stem = posixpath.join(posixpath.dirname(archive), stem.removeprefix(f"{archive}/"))
             place = partial(one.place, rate=int(one.batch.frames > 1))
-            stored.append(Stored(one.name, stem, form, one.side.split, _checkpoint(stated.get(name)), one.batch.items, place))
+            stored.append(
+                Stored(
+                    one.name,
+                    stem,
+                    form,
+                    one.role.split or self._source["split"],
+                    _checkpoint(stated.get(name)),
+                    one.batch.items,
+                    place,
+                )
+            )
         return stored
 
     def _leave_out(self, array: Listed, names: Sequence[str], originals: Mapping[str, str]) -> None:

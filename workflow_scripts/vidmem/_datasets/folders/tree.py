@@ -37,8 +37,6 @@ UNPACKED_GB = 20.0
 ARRAYS = (".npy", ".npz")
 HIDDEN_FOLDERS = ("__MACOSX", "@eaDir", "$RECYCLE.BIN")
 """Folders of operating systems and file servers that have no dot in front."""
-HIDDEN, MASK = "a hidden file", "the mask of another file"
-"""Problems of images and videos that no trainer takes for training items."""
 
 
 def is_archive(name: str) -> bool:

@@ -16,8 +16,9 @@ from ..._base.machine.faults import suppress_file_faults
 from ..._video.files import POINTER, POINTER_START, open_content
 from ...errors import ClipError
 from ..arrays.containers.signatures import START_BYTES, may_be_container
-from ..arrays.hints import CACHE_FOLDER, OTHER_DATA, SET_OF_IMAGES, suggests_images, suggests_other_data, words_of
+from ..arrays.hints import CACHE_FOLDER, SET_OF_IMAGES, suggests_images, suggests_other_data, words_of
 from ..items.item import is_event_file
+from ..roles.vocabulary import OTHER_DATA
 from .endings import KNOWN, TENSORS, inner_ending, rules_out_arrays
 from .tree import ARRAYS, CHECKPOINTS, Tree, is_archive
 
@@ -141,6 +142,13 @@ def why_unread(tree: Tree, path: Path, stems: Container[Path]) -> str:
     if FOOTAGE.match(start) and not TORCH_FILE.match(start):
         return _why_by_signature(start) or "it begins like an image, a video or an archive: correct its ending, or unpack it"
     return ""
+
+
+def has_latent_columns(tree: Tree, path: Path) -> bool:
+    """Whether a file is a table with latents and embeddings as bytes, each with its shape, as FastVideo writes it."""
+    types = _column_types(tree, path) if path.suffix.lower() == ".parquet" else {}
+    tensors = [name.removesuffix("_bytes") for name, kind in types.items() if "binary" in kind]
+    return bool(tensors) and all(f"{name}_shape" in types and words_of(name) & OTHER_DATA for name in tensors)
 
 
 def why_unknown(tree: Tree, path: Path, stems: Container[Path]) -> str:

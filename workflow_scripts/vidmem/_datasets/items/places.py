@@ -130,3 +130,12 @@ def resolve_path(name: str, folder: Path) -> Path:
     if found is None or not found.submodule_search_locations:
         raise VidmemError("an installed package", package, name, install_command(package))
     return Path(next(iter(found.submodule_search_locations))) / inner
+
+
+def array_name(item_name: str) -> str:
+    """The name of the array or the stack of an item.
+
+    >>> array_name("mnist.npz/x_test#7"), array_name("take#2.npy")
+    ('mnist.npz/x_test', 'take#2.npy')
+    """
+    return re.sub(r"#\d+$", "", item_name)

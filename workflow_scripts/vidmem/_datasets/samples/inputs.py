@@ -82,7 +82,10 @@ class Inputs:
         self._model = model
         self._first_frames = FirstFrames(model) if "first_frames" in model else None
         visible = _visible_files(model)
-        self._saved = {sample: visible[image] for sample, image in saved_first_frames(visible).items()}
+        is_included = matcher(pattern for pattern in model.get("include", ()) if pattern != "*")
+        self._saved = {
+            sample: visible[image] for sample, image in saved_first_frames(visible).items() if not is_included(image)
+        }
         rows = list(_metadata_rows(visible))
         self._rows = defaultdict[str, list[_Row]](list)
         for row in rows:

@@ -21,13 +21,14 @@ from ..._base.lists.list_cells import LEFT_OUT, not_negative, whole_number
 from ..._base.lists.list_faults import Faults, each_made
 from ...errors import VidmemError
 from ..folders.array_files import ARRAY_FORMATS
-from ..folders.array_sides import NAMED_ARRAYS
-from ..folders.folder import SIDE_FILES
+from ..folders.repeated_videos import REPEATED_VIDEOS
 from ..folders.tiff_pages import as_pages
 from ..folders.tree import is_hidden, is_packed, matcher
 from ..items.item import IMAGE_SUFFIXES, UNREAD, VIDEO_SUFFIXES, Item, file_state, parse_place, readable
+from ..list_root import OTHER_ROOT, PATH, root_of_list
 from ..listing import LISTED_FILES
-from ..own_layouts import PATH, list_folder
+from ..own_layouts import list_folder
+from ..roles.reasons import GIVEN, LATENT_SHAPES, NAMED_ARRAYS, NAMED_FILES, SIDE_FILES
 from .comparisons import generated_panels
 from .first_frames import OPTION, NoSampleFitsError
 from .inputs import Inputs
@@ -161,6 +162,17 @@ def stray_files(name: str, model: dict) -> list[str]:
     return [readable(place) for place, item in _folder_items(name, model) if _is_stray(place, item)]
 
 
+def left_out_items(name: str, model: dict) -> list[Item]:
+    """The entries of a model's folder that are no samples, each with its problem; none for a list."""
+    if not is_folder(model):
+        return []
+    inputs = Inputs(model)
+    items = (
+        replace(item, problem=GIVEN) if inputs.is_input(place, item) else item for place, item in _folder_items(name, model)
+    )
+    return [item for item in items if item.problem]
+
+
 def _is_stray(place: str, item: Item) -> bool:
     is_lost = bool(item.problem) and not item.problem.startswith(UNREAD)  # a hidden file is opened only on request
     return item.problem.startswith(SIDE_FILES) or (is_lost and is_hidden(place))
@@ -223,21 +235,24 @@ def _prompt_id(row: Mapping[str, str]) -> str:
 
 
 def _list_rows(path: Path, exclude: Iterable[str] = ()) -> Iterator[tuple[str, dict[str, str], Item]]:
-    """Yield where each line of a list stands, its cells, and its file. Paths are relative to the folder of the list."""
+    """Yield where each line of a list stands, its cells, and its file."""
     from ..._base.lists.list_files import read_list
 
     excluded = matcher(exclude)
+    root = root_of_list(path, None)
     later_pages = []
     for line, cells in read_list(path, PATH, (PROMPT, *COLUMNS[2:], "input")):
         if cells["path"] and excluded(cells["path"]):
             continue
         if cells["input"]:
-            cells["input"] = str(path.parent / cells["input"])
+            cells["input"] = str(root / cells["input"])
             if not os.path.isfile(cells["input"]):
                 raise VidmemError("the image or video that the model was given", cells["input"], f"{path}, line {line}")
         cells["prompt"] = checked_text(cells["prompt"])[0] or cells["prompt"]  # without a mark, else a prompt has two ids
-        item = Item("", "", "folder", parse_place(str(path.parent / cells["path"])), noticed=cells.get("noticed", ""))
+        item = Item("", "", "folder", parse_place(str(root / cells["path"])), noticed=cells.get("noticed", ""))
         item = replace(item, read_as=(cells["_further"],)) if "_further" in cells else item
+        if root != path.parent:
+            item = replace(item, read_as=(*item.read_as, OTHER_ROOT))
         where = f"{path}, line {line}"
         first, *others = as_pages(replace(item, name=cells["path"]))
         yield where, cells | {"line": str(line), "path": first.name}, first
@@ -248,8 +263,9 @@ def _list_rows(path: Path, exclude: Iterable[str] = ()) -> Iterator[tuple[str, d
 def _folder_rows(name: str, model: dict, inputs: Inputs) -> Iterator[tuple[str, dict[str, str], Item]]:
     """Yield path, cells and file of each clip in a folder. If names are prompts, 'a red ball-3.mp4' is sample 3."""
     items = list(_folder_items(name, model))
-    # A verdict has only the marks of samples, and the gate must know of arrays that a release took for samples.
-    marks = {mark for place, item in items if _is_stray(place, item) for mark in item.read_as} & {ARRAY_FORMATS, NAMED_ARRAYS}
+    # A verdict has only the marks of samples, and the gate must know of entries that a release took for samples.
+    marks = {mark for place, item in items if _is_stray(place, item) for mark in item.read_as}
+    marks &= {ARRAY_FORMATS, NAMED_ARRAYS, NAMED_FILES, REPEATED_VIDEOS, LATENT_SHAPES, "named_inputs"}
     for place, item in items:
         if _is_stray(place, item) or inputs.is_input(place, item):
             continue

@@ -14,13 +14,13 @@ from pathlib import Path
 from typing import NamedTuple
 
 from ..._base.machine.faults import suppress_file_faults
+from ..roles.vocabulary import SAMPLE_WORD
 from .conventions import AI_TOOLKIT, MUSUBI, ONE_TRAINER, ONE_TRAINER_START, SD_SCRIPTS, TENSORBOARD
 from .file_dates import date_of, root_of
 from .name_parts import (
     EMA,
     FOOTAGE_SUFFIXES,
     NO_EMA,
-    SAMPLE_WORD,
     is_named_as_samples,
     matched_parts,
     only_says_samples,

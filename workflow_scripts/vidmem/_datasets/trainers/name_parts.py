@@ -8,15 +8,10 @@ import time
 from dataclasses import dataclass
 
 from ..items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES
+from ..roles.vocabulary import SAMPLE_WORD
 
 EMA = "EMA"
 NO_EMA = "no EMA"
-SAMPLE_WORD = re.compile(
-    r"(sample|image|img|video|preview|output|result|file|log|generation|grid|pred|prediction|fake)s?"
-    r"|val|valid|validation|eval|test|train|training|generated|gen|media|vis|res|at",
-    re.IGNORECASE,
-)
-"""Words that say that something is a sample. They name neither a run nor a prompt."""
 CLOCK = re.compile(r"(?<!\d)(20\d\d)-?(\d\d)-?(\d\d)[-_T ]?(\d\d)[-:.]?(\d\d)[-:.]?(\d\d)(?!\d)")
 UNIX_TIME = re.compile(r"(1\d{9})(\d{3})?")
 FOOTAGE_SUFFIXES = IMAGE_SUFFIXES | VIDEO_SUFFIXES

@@ -10,12 +10,12 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
+from ..roles.vocabulary import SAMPLE_WORD
 from .name_parts import (
     ARRAY_SUFFIX,
     CLOCK,
     EMA,
     NO_EMA,
-    SAMPLE_WORD,
     UNIX_TIME,
     NameParts,
     is_named_as_samples,

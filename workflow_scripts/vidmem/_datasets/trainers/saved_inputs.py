@@ -1,4 +1,4 @@
-"""Find the real images and videos that a trainer saves beside its samples, and names like them.
+"""Find the real images and videos that a trainer saves beside its samples.
 
 They are often training data, so each would count as a copy. Standard library only.
 """
@@ -8,50 +8,56 @@ from __future__ import annotations
 import posixpath
 import re
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Mapping
 
 from ..items.item import IMAGE_SUFFIXES
-from ..items.side_words import INPUT
 from .conventions import FINETRAINERS, TENSORBOARD, WANDB, read_by_convention
-from .name_parts import SAMPLE_WORD, NameParts, without_suffix
+from .name_parts import NameParts, without_suffix
 from .other_trainers import OTHER_TRAINER
 from .user_pattern import USER_PATTERN
 
 FREELY_NAMED = (WANDB, TENSORBOARD, OTHER_TRAINER, USER_PATTERN)
 """Trainers under whose names any script may save any image."""
-_ROLE = rf"(?!cond[-_ ]sample|control[-_ ](?:lora|net))(?:{INPUT})(?:[-_ ](?:image|img|video)s?)?"
-_ROLE_IN_NAME = re.compile(rf"(?:^|(?<=[/\d]))[-_ ]?{_ROLE}(?![a-z])|(?<![a-z]){_ROLE}(?=[-_ ]?(?:$|/|\d))")
-"""A role stands at an end of a name or beside a number. Between other words it is a part of a prompt."""
+_VALIDATION_OF_COGVIDEOX = re.compile(r"(^|/)validation-\d+-\d+-[^/]*-[0-9a-f]{5}\.png$|(^|/)validation_res/[^/]*\.png$")
+"""The trainer of CogVideoX saves the input image under the name of its video."""
+
+
+def is_training_batch(path: str) -> bool:
+    """Whether a file is of the first training batch, as the trainers of the AnimateDiff family and VideoX-Fun save it."""
+    return "/sanity_check/" in f"/{path}"
 
 
 def saved_inputs(parts: Mapping[str, NameParts]) -> set[str]:
     """The paths that are no output of the model, among the recognized files of a folder."""
     groups = defaultdict[tuple[str, str], dict[str, NameParts]](dict)
     for path, own in parts.items():
-        groups[own.trainer, "" if own.trainer == OTHER_TRAINER else own.folder][path] = own
+        groups[own.trainer, own.folder][path] = own
     inputs = {path for path, own in parts.items() if own.is_input}
     for (trainer, _), group in groups.items():
         if trainer == FINETRAINERS:
             inputs.update(_by_index(group))
         if trainer == WANDB:
             inputs.update(_by_hash(group))
-        if trainer in FREELY_NAMED:
-            inputs.update(_by_role(group))
     return inputs
 
 
 def saved_first_frames(paths: Iterable[str]) -> dict[str, str]:
-    """Path of a video of finetrainers -> that of the image from which it was generated."""
+    """Path of a video of finetrainers or CogVideoX -> that of the image from which it was generated."""
 
     def stem(path: str) -> str:
         """The path without its index and its time. Prompts that begin alike share it."""
         return re.sub(r"((?:validation|final)-\d+-\d+)-\d-([^/]*?)(-\d{10})?$", r"\1-\2", without_suffix(path))
 
-    parts = {path: read_by_convention(path) for path in paths if without_suffix(path) != path}
+    parts = {
+        path: read_by_convention(path)
+        for path in paths
+        if ("validation-" in path or "final-" in path) and without_suffix(path) != path
+    }
     own = {path: one for path, one in parts.items() if one and one.trainer == FINETRAINERS}
     inputs = saved_inputs(own)
     latest = {}
-    frames = {}
+    images = filter(_VALIDATION_OF_COGVIDEOX.search, own)
+    frames = {video: image for image in images if (video := f"{without_suffix(image)}.mp4") in own}
     for path in sorted(own, key=lambda path: (own[path].time or 0, own[path].index or 0)):
         if path in inputs and own[path].index == 0:
             latest[stem(path)] = path
@@ -94,18 +100,3 @@ def _never_changing(parts: Mapping[str, NameParts]) -> list[str]:
     constant = [path for path, own in parts.items() if len(steps[own.digest]) == n_steps]
     has_output_at_each_step = len({own.step for own in parts.values() if len(steps[own.digest]) < n_steps}) == n_steps
     return constant if is_one_key_repeated and has_output_at_each_step else []
-
-
-def _by_role(parts: Mapping[str, NameParts]) -> Iterator[str]:
-    """Files whose names differ from that of a sample only by a role, as `inputs_gs-000500` from `samples_gs-000500`."""
-
-    def other_words(text: str) -> frozenset[str]:
-        words = re.findall(r"[^\W\d_]+", _ROLE_IN_NAME.sub(" ", text))
-        return frozenset(word for word in words if not SAMPLE_WORD.fullmatch(word) and word not in ("cfg", "scale"))
-
-    texts = {path: without_suffix(path).removesuffix(own.digest).lower() for path, own in parts.items()}
-    of_samples = {other_words(text) for text in texts.values() if not _ROLE_IN_NAME.search(text)}
-    paired = [path for path, text in texts.items() if _ROLE_IN_NAME.search(text) and other_words(text) in of_samples]
-    # `real_portrait` beside `portrait` may be two prompts. A trainer that saves inputs does so for its other prompts, too.
-    is_usual = 2 * len({other_words(texts[path]) for path in paired}) > len(of_samples)
-    return (path for path in paired if is_usual or not other_words(parts[path].prompt.lower()) - {"prompt"})

@@ -16,26 +16,17 @@ from ..._base.lists.caption_text import decode_text
 from ..._base.lists.list_columns import find_columns
 from ..._datasets.folders.caption_lists import CAPTIONS, FILES, PATH_LISTS, PROMPT_LISTS
 from ..._datasets.folders.captions import LISTS
-from ..._datasets.folders.folder import PREVIEW, REPEATED
+from ..._datasets.folders.folder import REPEATED
 from ..._datasets.folders.media_tables import TABLES
-from ..._datasets.folders.namesakes import MAX_PARTS, Namesakes
-from ..._datasets.folders.roles import (
-    INPUTS,
-    MAIN,
-    MASKS,
-    class_folders,
-    ending_of,
-    folders_above,
-    of_folder,
-    of_stem,
-    role_words,
-)
-from ..._datasets.folders.set_files import SetFiles, is_footage
-from ..._datasets.folders.trainer_folders import TrainerFolders
 from ..._datasets.items.item import Item, Place, has_own_files, readable
 from ..._datasets.items.segments import WRONG_TIMES
+from ..._datasets.roles.reasons import PREVIEW
 from .annotations import DIGEST, table_annotations
 from .file_lists import FileList, ListReader, Mention
+from .namesakes import MAX_PARTS, Namesakes
+from .part_names import INPUTS, MAIN, MASKS, class_folders, ending_of, folders_above, of_folder, of_stem, role_words
+from .set_files import SetFiles, is_footage
+from .trainer_folders import TrainerFolders
 
 LABEL_COLUMNS = "label|class|class_name|class_label|category|concept"
 MAX_LABEL_BYTES = 256

@@ -7,14 +7,13 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
-from ..._datasets.folders.array_sides import array_name
 from ..._datasets.folders.media_tables import TABLES
-from ..._datasets.folders.roles import ending_of
-from ..._datasets.folders.trainer_folders import WEIGHTS
 from ..._datasets.items.item import Item
-from ..._datasets.items.places import ARRAY, parse_part
+from ..._datasets.items.places import ARRAY, array_name, parse_part
 from .assembly import CACHE, KINDS, MASK, Examples
 from .list_rows import ENDINGS
+from .part_names import ending_of
+from .trainer_folders import WEIGHTS
 
 OF_CACHES = re.compile(r"cache|latent|\dx\d|_te\.", re.I)
 """What tells the path of cached latents from that of weights."""

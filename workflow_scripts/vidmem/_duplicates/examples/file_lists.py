@@ -20,10 +20,10 @@ from ..._base.lists.list_columns import find_columns
 from ..._base.lists.workbooks import WORKBOOKS
 from ..._base.machine.faults import suppress_file_faults
 from ..._datasets.folders.caption_lists import FILES, PATH_LISTS, PROMPT_LISTS
-from ..._datasets.folders.roles import ending_of
-from ..._datasets.folders.set_files import SetFiles, is_footage
 from ...errors import VidmemError
 from .list_rows import ENDINGS, ParquetRows, Row, Rows, TextRows, WorkbookRows
+from .part_names import ending_of
+from .set_files import SetFiles, is_footage
 
 MAX_LIST_BYTES = 10**9
 """A list lies in memory as a whole. The largest of COCO has half of this."""

@@ -20,8 +20,8 @@ from ..._base.lists.list_cells import texts_of_cell
 from ..._base.lists.list_columns import find_columns
 from ..._base.lists.workbooks import WORKBOOKS, open_sheet
 from ..._datasets.folders.caption_lists import FILES
-from ..._datasets.folders.set_files import is_footage
 from .annotations import COLUMN, DIGEST, digest_of
+from .set_files import is_footage
 
 TEXT_ENDINGS = (".csv", ".tsv", ".json", ".jsonl", ".ndjson", ".txt", ".lst", ".list", ".flist")
 ENDINGS = (*TEXT_ENDINGS, ".parquet", *WORKBOOKS)

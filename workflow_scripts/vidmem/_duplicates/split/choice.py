@@ -12,10 +12,10 @@ import pandas as pd
 from ..._base.groups import both_ways, components
 from ..._base.seeding import seed_of
 from ..._base.text import on_one_line, percent, short_name, some
-from ..._datasets.folders.trainer_folders import SAMPLE
 from ...errors import USABLE
 from ..answer import ON_ONE_SIDE, TRAINING, Tables, examples
 from ..compare.shared_footage import INTRO, SCENE
+from ..examples.trainer_folders import SAMPLE
 from ..pairs import MAX_LOST_S
 from .holding_out import Labels, held_out_groups, smallest_group
 from .unusable import unusable_items, unusable_lines

@@ -9,15 +9,15 @@ from collections import defaultdict
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from ..._datasets.folders.array_sides import TEST_ARRAYS
 from ..._datasets.folders.episode_lists import TRAINING, Placed, episode_files
-from ..._datasets.folders.roles import CACHES, ending_of, folders_above, of_folder
-from ..._datasets.folders.set_files import is_footage
-from ..._datasets.folders.trainer_folders import WEIGHTS
 from ..._datasets.folders.tree import CHECKPOINTS
 from ..._datasets.items.item import VIDEO_SUFFIXES
+from ..._datasets.roles.reasons import TEST_ARRAYS
 from ..examples.assembly import Examples
 from ..examples.file_lists import NO_LISTS
+from ..examples.part_names import CACHES, ending_of, folders_above, of_folder
+from ..examples.set_files import is_footage
+from ..examples.trainer_folders import WEIGHTS
 
 CACHE_OF_THE_SET = re.compile(r".*\.cache|aspect_ratio_bucket_.*\.json|dataset_infos\.json|metadata_cache\.json")
 """Indexes of YOLO, SimpleTuner, `datasets` and sd-scripts. With them, a trainer would look for the held-out files."""

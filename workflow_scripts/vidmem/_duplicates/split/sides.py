@@ -21,9 +21,6 @@ from ..._datasets.folders.caption_lists import PROMPT_LISTS
 from ..._datasets.folders.contents import content_at
 from ..._datasets.folders.episode_lists import Placed
 from ..._datasets.folders.folder import REPEATED
-from ..._datasets.folders.namesakes import is_tar
-from ..._datasets.folders.roles import ending_of, folders_above
-from ..._datasets.folders.set_files import is_footage
 from ..._datasets.formats.archives import read_member
 from ..._datasets.items.item import VIDEO_SUFFIXES, Item
 from ..._datasets.items.places import ARRAY, PAGE, parse_part
@@ -32,6 +29,9 @@ from ..._video.reels import Reel
 from ...errors import ClipError
 from ..examples.assembly import MASK, Examples
 from ..examples.file_lists import ABSOLUTE, Mention
+from ..examples.namesakes import is_tar
+from ..examples.part_names import ending_of, folders_above
+from ..examples.set_files import is_footage
 from .destinations import Destination, destinations
 from .folder import SplitFolder
 from .subsets import card_for, write_parquet, write_tar

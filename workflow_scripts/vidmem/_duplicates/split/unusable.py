@@ -10,10 +10,10 @@ import pandas as pd
 
 from ..._base.text import on_one_line, short_name, some
 from ..._datasets.folders.lerobot import NO_EPISODE, strays_among
-from ..._datasets.folders.set_files import SetFiles
 from ..._video.files import check_file
 from ...errors import ClipError, VidmemError
 from ..answer import examples
+from ..examples.set_files import SetFiles
 
 BROKEN = ("missing", "gone", "undecodable", "mismatch")
 """Statuses that blame the file. With any other status a trainer may read it, even if vidmem has not."""

@@ -8,6 +8,7 @@ from typing import Any
 from ..._base.text import on_one_line, percent
 from ..._compat.older_audits import (
     first_pass_note,
+    has_named_prompts,
     version_note,
     with_excluded_side_files,
     with_lost_clips,
@@ -142,7 +143,7 @@ def _check_tries(name: str, now: Mapping[str, Any], before: Mapping[str, Any]) -
     """Check that prompts had as many tries in both audits, because more clips replay more. Old verdicts may not say it."""
     for kind in KINDS:
         mine, theirs = (model[kind].get("tries") for model in (now, before))
-        if mine and theirs and mine != theirs:
+        if mine and theirs and mine != theirs and not has_named_prompts(now):
             where = f"against: model {on_one_line(name)}"
             raise VidmemError(
                 "as many samples per prompt in both audits", f"{mine} and {theirs}", where, "use the same samples"

@@ -13,6 +13,7 @@ from ..._base.text import on_one_line, percent
 from ..._compat.formats import KNOWN
 from ..._compat.older_audits import (
     exposed_before,
+    has_named_prompts,
     has_other_motion_scale,
     is_only_judged_otherwise,
     rule_note,
@@ -135,7 +136,11 @@ def _compared(
         one, other = _at_threshold_of(one, other, kind), _at_threshold_of(other, one, kind)
     if kind == "content" and _has_calibrated_margins(one) and _has_calibrated_margins(other):
         one, other = _with_memorized(one), _with_memorized(other)
-    cells = (_paired if names_prompts(one, other) else _unpaired)(one, other, kind, level)
+    if has_named_prompts(one) and one[kind].get("tries") != other[kind].get("tries"):
+        cells = _unpaired(_by_samples(one, kind), _by_samples(other, kind), kind, level)
+        cells["note"] = "the audits group their samples differently, so the rates of samples are compared"
+    else:
+        cells = (_paired if names_prompts(one, other) else _unpaired)(one, other, kind, level)
     rises, clear = cells["difference"] > section["margin"], cells["p"] < 1 - level
     unsure = rises and not clear and cells["high"] > notable
     limited = kind in {LIMITS[limit][0] for limit in section.get("limits", ())}  # then the limit decides
@@ -148,6 +153,12 @@ def _compared(
         holds, told = True, blind
     note = "; ".join(filter(None, (told, cells["note"], unlike_settings(one, other, kind))))
     return cells | {"allowed": section["margin"], "passes": not holds, "note": note}
+
+
+def _by_samples(model: Model, kind: str) -> Model:
+    """A model with each sample as a prompt of its own."""
+    rates = model[kind].get("per_sample")
+    return {**model, "n_prompts": rates["n"], kind: model[kind] | {"share": rates["rate"]}} if rates else model
 
 
 def _at_threshold_of(model: Model, other: Model, kind: str) -> Model:

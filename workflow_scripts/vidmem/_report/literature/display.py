@@ -12,8 +12,8 @@ from ..._base.store import save_text
 from ..._base.text import short_name
 from ..._decide.results import Results
 from ..exhibits.table_files import NOTHING, Exhibit, level_words, number, save_exhibit
-from ..named_arrays import named_sample_arrays, named_training_arrays
-from ..notes import named_array_notes
+from ..left_out import left_out_of_samples, left_out_of_training
+from ..notes import left_out_notes
 from ..phrases import wrapped
 from ..searched_part import part_warnings
 from .images import KEEP_APART, ONE_SIZE
@@ -48,11 +48,11 @@ def save_literature(run: Results, table: pd.DataFrame, csv: Path, text: Path) ->
 def _named_arrays(run: Results) -> Iterator[str]:
     """Yield which arrays were held out or left out because of their names."""
     for corpus in run.corpora:
-        found = named_training_arrays(run.clip_shards(f"corpus-{corpus}").each("split", "reason", "provenance"))
-        yield from (note.text for note in named_array_notes(found, "training"))
+        found = left_out_of_training(run.clip_shards(f"corpus-{corpus}").each("split", "reason", "provenance"))
+        yield from (note.text for note in left_out_notes(found, "training"))
     for name in run.models:
-        found = named_sample_arrays(name, run.settings["models"][name], run.clips(f"generated-{name}"))
-        yield from (note.text for note in named_array_notes(found, "generated"))
+        found = left_out_of_samples(name, run.settings["models"][name], run.clips(f"generated-{name}"))
+        yield from (note.text for note in left_out_notes(found, "generated"))
 
 
 def _label(run: Results, row: Any) -> str:

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import importlib.util
+import os
 
 from ..._config.schema import Config
+from ..._config.sharding import MINIATURE
 from ...errors import VidmemError
 from ..run.configuration import tell
 from ..run.context import Run
@@ -40,6 +42,15 @@ def show_inventory(run: Run) -> None:
         from ..setup.inventory import inventory
 
         tell(inventory(run.config))
+
+
+def show_reading(run: Run) -> None:
+    """Say before the plan of a user's dry run how the inputs would be read. Those of `vidmem estimate` set MINIATURE."""
+    if run.invocation.executor == "dryrun" and MINIATURE not in os.environ:
+        from ..setup.inventory import inventory
+
+        check_name_pattern(run.config)
+        tell(inventory(run.config, in_full=True))
 
 
 def check_targets(run: Run) -> None:

@@ -11,7 +11,7 @@ from pathlib import Path
 from ..._config.audit import FLOW_FOLLOWS
 from ..checks.machine import check_folder, check_gpus, check_installed
 from ..checks.needs import check_needs
-from ..checks.settings import check_index, check_name_pattern, check_sources, check_targets, show_inventory
+from ..checks.settings import check_index, check_name_pattern, check_sources, check_targets, show_inventory, show_reading
 from ..reruns.contents import InputContents
 from ..reruns.finished import has_other_parameters
 from ..reruns.safeguards import check_job_arrays, check_plan, sees_outdated_results, warn_of_unchecked_plan
@@ -129,13 +129,14 @@ class Hooks:
         self._display.close()
 
     def _patch_settings(self) -> None:
-        """Put the command line and the profile in order."""
+        """Put the command line and the profile in order. Only now is a dry run known as one."""
         run = self._run
         run.patches.apply(set_rerun_triggers)
         run.patches.apply(rename_targets)
         if run.is_module:
             run.patches.apply(start_module, self._on_start_of_module)
         patch_slurm(run)
+        show_reading(run)
 
     def _patch_planning(self) -> None:
         """Tell Snakemake what to lock, and which results still hold."""

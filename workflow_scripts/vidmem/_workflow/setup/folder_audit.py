@@ -15,7 +15,7 @@ import yaml
 
 from ..._base.code_location import workflow_folder
 from ..._base.identity import slug
-from ..._base.levels import SIDE_OPTIONS
+from ..._base.levels import SIDE_AXES, SIDE_OPTIONS
 from ..._base.machine.system import DEVICE, WINDOWS, relative
 from ..._config.checks import OF_FOLDERS
 from ..._config.completion import complete_config
@@ -275,17 +275,18 @@ def _kept_keys(folders: Sequence[_Keys], given: argparse.Namespace) -> list[str]
     """The keys of READING that come from the stored configuration, and not from this command."""
     from .folder_options import READING
 
-    of_sides = [getattr(given, option, None) for option in SIDE_OPTIONS.values()]
-    stated = ((key, keys[key]) for keys in folders for key in keys.keys() & READING if getattr(given, key) is None)
-    return sorted({key for key, value in stated if key != "levels" or value not in of_sides})
+    of_sides = [getattr(given, option, None) for option in (*SIDE_OPTIONS.values(), *SIDE_AXES.values())]
+    stated = ((key, keys[key]) for keys in folders for key in keys.keys() & READING if getattr(given, key, None) is None)
+    return sorted({key for key, value in stated if key not in ("levels", "axes") or value not in of_sides})
 
 
 def reading_keys(folder: GivenSet, given: argparse.Namespace, former: _Keys, side: str) -> _Keys:
     """The path of a folder, and the keys of READING: from the command line, else as they were."""
     from .folder_options import READING
 
-    stated = {key: former.get(key) if getattr(given, key) is None else getattr(given, key) for key in READING}
+    stated = {key: former.get(key) if getattr(given, key, None) is None else getattr(given, key) for key in READING}
     stated["levels"] = getattr(given, SIDE_OPTIONS[side], None) or stated["levels"]
+    stated["axes"] = getattr(given, SIDE_AXES[side], None) or stated["axes"]
     return {"path": str(folder.path)} | folder.selection | {key: value for key, value in stated.items() if value is not None}
 
 

@@ -6,10 +6,11 @@ import argparse
 import re
 import sys
 from collections.abc import Callable, Iterable
+from functools import partial
 from pathlib import Path
 from typing import Any, NoReturn
 
-from ..._base.levels import SIDE_OPTIONS, checked_levels
+from ..._base.levels import SIDE_AXES, SIDE_OPTIONS, checked_axes, checked_levels
 from ...errors import VidmemError
 
 
@@ -62,20 +63,22 @@ def _shaped(pattern: str, expected: str, read: Callable[[str], Any] = str) -> Ca
     return checked
 
 
-def _levels(text: str) -> Any:
+def _checked(check: Callable[[str], Any], text: str) -> Any:
     try:
-        return checked_levels(text)
+        return check(text)
     except VidmemError as error:  # argparse would drop its words
         raise argparse.ArgumentTypeError(f"expected {error.expected}, got {text}") from error
 
 
-LEVELS: dict[str, Any] = {"type": _levels, "metavar": "LOW,HIGH"}
+LEVELS: dict[str, Any] = {"type": partial(_checked, checked_levels), "metavar": "LOW,HIGH"}
+AXES: dict[str, Any] = {"type": partial(_checked, checked_axes), "metavar": "LETTERS"}
 POSITIVE = _shaped(r"(?=.*[1-9])\d*\.?\d+", "a number above 0", float)
 COUNT = _shaped(r"[1-9]\d*", "a whole number above 0", int)
 SCORE = _shaped(r"0?\.\d+|[01](\.0*)?", "a number from 0 to 1", float)
 _SHARE = _shaped(r"0?\.\d*[1-9]\d*", "a share between 0 and 1, such as 0.1", float)
 READING: dict[str, dict[str, Any]] = {
     "sequences": {"choices": ["auto", "always", "never"], "help": "whether numbered images are one video"},
+    "axes": AXES | {"help": "axes of arrays, such as NHWC for images, THWC for a video or NTHW for grey videos"},
     "frame_rate": {"type": POSITIVE, "metavar": "HZ", "help": "rate of videos that are images or arrays"},
     "grid": {"type": _shaped(r"auto|none|[1-9]\d?x[1-9]\d?", "auto, none, or rows and columns such as 1x3"),
              "metavar": "ROWSxCOLUMNS", "help": "how samples are split into tiles; or none"},
@@ -86,7 +89,7 @@ READING: dict[str, dict[str, Any]] = {
     "repeats": {"type": _shaped("true|false", "true or false", "true".__eq__), "metavar": "{true,false}",
                 "help": "whether a folder such as 10_name states repeats"},
     "max_unpacked_gb": {"type": POSITIVE, "metavar": "GB", "help": "what a compressed file may unpack to"},
-    "include": {"action": "append", "metavar": "PATTERN", "help": "read files that seem to be masks, previews or hidden"},
+    "include": {"action": "append", "metavar": "PATTERN", "help": "read what seems to be real data, a mask or a preview"},
     "exclude": {"action": "append", "metavar": "PATTERN", "help": "leave files or folders out"},
 }  # fmt: skip
 """Keys that override a guess about a folder -> arguments of their options, which hold for all folders."""
@@ -165,6 +168,8 @@ def add_options(parser: argparse.ArgumentParser) -> None:
         for key, how in options.items():
             group.add_argument(f"--{key.replace('_', '-')}", **how)
     add_side_levels(group, SIDE_OPTIONS)
+    for side in SIDE_AXES:
+        group.add_argument(f"--{side}-axes", **AXES, help=f"--axes for the {side} data alone")
 
 
 def add_duplicate_options(parser: argparse.ArgumentParser, splits: bool) -> None:

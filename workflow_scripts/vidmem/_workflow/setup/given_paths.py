@@ -7,20 +7,22 @@ import os
 from pathlib import Path
 
 from ..._base.text import on_one_line
-from ..._datasets.folders.array_sides import array_name
+from ..._datasets.folders.caption_lists import PATH_LISTS
 from ..._datasets.folders.episode_lists import is_episode_list
 from ..._datasets.folders.tree import is_packed, matcher
 from ..._datasets.folders.unread_files import remedy_of
-from ..._datasets.items.places import ARRAY, parse_part
+from ..._datasets.items.places import ARRAY, array_name, parse_part
 from ..._datasets.own_layouts import list_folder
 from ..._datasets.trainers.name_parts import FOOTAGE_SUFFIXES
 from ...errors import VidmemError
 
-LIST_ENDINGS = (".csv", ".tsv", ".jsonl", ".parquet", ".xlsx")
+LIST_ENDINGS = (".csv", ".tsv", ".jsonl", ".ndjson", ".parquet", ".xlsx")
 
 
 def is_list(path: Path) -> bool:
     """Whether a path is a table of files."""
+    if path.suffix.lower() == ".json":
+        return path.is_file() and not is_episode_list(path)
     return path.suffix.lower() in LIST_ENDINGS and path.is_file() and not is_packed(path)
 
 
@@ -72,4 +74,6 @@ def no_set_error(path: Path, expected: str = "a folder of videos or images") -> 
         return VidmemError(expected, f"{path}, which {why}", os.getcwd())
     if remedy := remedy_of(path.name):
         return VidmemError(expected, f"{path}, whose format is not read", os.getcwd(), remedy)
+    if path.name.lower() in PATH_LISTS:
+        return VidmemError(expected, f"{path}, which is a text", os.getcwd(), "name its folder; its prompts are then read, too")
     return VidmemError(expected, f"{path}, which is a file", os.getcwd(), "docs/reference/folders.md says what is read")

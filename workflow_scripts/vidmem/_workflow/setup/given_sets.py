@@ -56,7 +56,9 @@ def real_set(value: str) -> GivenSet:
         VidmemError: one of several paths does not exist or is a list, or they lie on different drives.
     """
     paths = _paths_in(value.split(SEPARATOR))
-    lists = [path for path in paths if is_list(path) and not CAPTION_LIST.fullmatch(path.name)]
+    lists = [
+        path for path in paths if path.suffix.lower() != ".json" and is_list(path) and not CAPTION_LIST.fullmatch(path.name)
+    ]
     if lists and len(paths) > 1 and not set(paths) >= set(matching_paths(lists[0].parent, ["*"])):
         raise VidmemError("a list alone", f"{lists[0]} among {len(paths):,} paths", os.getcwd(), "join them into one list")
     return _one_set(paths)

@@ -14,26 +14,30 @@ from ..._base.machine.faults import suppress_file_faults
 from ..._base.text import on_one_line, short_name, some
 from ..._config.schema import Config
 from ..._datasets.arrays.range_words import range_in_words, range_of_item
-from ..._datasets.folders.array_sides import OTHER_SIDE, TEST_ARRAYS, array_name
+from ..._datasets.arrays.set_axes import UNCERTAIN_AXES
 from ..._datasets.folders.contents import content_at
-from ..._datasets.folders.folder import FORKED, NO_FOOTAGE, PREVIEW, SAVED_INPUT, SIDE_FILES
-from ..._datasets.folders.lerobot import EPISODES, LEFTOVER, UNKNOWN_EPISODES
+from ..._datasets.folders.lerobot import EPISODES, UNKNOWN_EPISODES
 from ..._datasets.folders.logged_samples import EVENT_FILES
-from ..._datasets.folders.media_tables import MASK_COLUMNS, TABLES, TEST_TABLES
+from ..._datasets.folders.media_tables import MASK_COLUMNS, TABLES
 from ..._datasets.folders.sequences import FEW_IMAGES, PHOTOGRAPHS
-from ..._datasets.folders.stored_twice import STORED_TWICE
 from ..._datasets.folders.tiff_pages import TIFF_PAGES
-from ..._datasets.folders.tree import HIDDEN, MASK, is_hidden
 from ..._datasets.items.guesses import spread
-from ..._datasets.items.item import UNREAD, Item, names_image
+from ..._datasets.items.item import Item, names_image
 from ..._datasets.items.places import MEMBER, parse_part
 from ..._datasets.items.segments import ALREADY_CUT, SEGMENTS, WRONG_TIMES
 from ..._datasets.layouts import is_still
+from ..._datasets.list_root import OTHER_ROOT
 from ..._datasets.listing import LISTED_FILES, listed_items
 from ..._datasets.reading import Wanted
 from ..._datasets.recording import Recording
-from ..._datasets.samples.listing import Made, as_source, is_folder, list_made
+from ..._datasets.roles.reasons import (
+    Reason,
+    Role,
+    reason_of,
+)
+from ..._datasets.samples.listing import Made, left_out_items, list_made
 from ..._datasets.samples.tiles import UNSPLIT_SHEETS
+from ..._datasets.trainers.named_prompts import prompts_in_names
 from ..._datasets.trainers.sample_names import names_setting
 from ..._video.decode import read_image
 from ..._video.files import check_file
@@ -43,21 +47,16 @@ from .training_steps import step_lines
 
 TIMED, OPENED, NAMED = 100, 24, 3
 """Most videos of a folder that are asked for their length, most images that are decoded, and most files that a line names."""
+MAX_REASONS = 8
+"""Lines for one role. Each damaged file may have a reason of its own."""
 CAPTIONS = {
     "caption_files": "from .caption or .json files (caption_extension)", "caption_lines": "of several lines (caption_lines)",
     "caption_lists": "from lists", "embedded_prompts": "from image metadata",
 }  # fmt: skip
-IGNORED = {
-    MASK: "mask",
-    PREVIEW: "video preview",
-    HIDDEN: "hidden image",
-    LEFTOVER: "leftover LeRobot frame",
-    SAVED_INPUT: "saved input",
-}
 
 
-def inventory(config: Config) -> list[str]:
-    """Lines on the folders of all corpora and models, and on texts of prompts. Names of files are put on one line."""
+def inventory(config: Config, in_full: bool = False) -> list[str]:
+    """Lines on the folders of all corpora and models, and on texts of prompts. `in_full` adds the lists without a guess."""
     lines = []
     used = {entry["corpus"] for kind in ("models", "inversions") for entry in config[kind].values()}
     used |= {config.get("duplicates")}
@@ -65,19 +64,18 @@ def inventory(config: Config) -> list[str]:
         if source["kind"] in ("folder", "images", "list") and not source["repository"]:
             with suppress(VidmemError):  # the checks before the first job say what is wrong
                 title = "Held-out data" if source["split"] == "heldout" else "Training data"
-                if source["kind"] != "list" or _has_times(source):
+                if source["kind"] != "list" or in_full or _has_guesses(source):
                     items = list(islice(listed_items(source), LISTED_FILES))
-                    # Side files follow their examples through `duplicates` and `split`.
-                    lines += folder_lines(title, source, items, "caption", "ignored" if config["models"] else "not compared")
+                    lines += folder_lines(title, source, items, "caption")
     for name, model in config["models"].items():
         if model["kind"] == "files":
             with suppress(VidmemError):
-                side = [item for item in listed_items(as_source(name, model)) if item.problem] if is_folder(model) else []
+                side = left_out_items(name, model)
                 samples = [one for one in list_made(name, model) if not one.item.problem]
                 made = [replace(one.item, name=one.file) for one in samples]
                 counts, *details = folder_lines("Samples", model, made + side, "prompt")
                 lines += [counts.removesuffix(", 0 prompts"), *details]  # the lines on steps may count prompts by file names
-                lines += _inputs(samples)
+                lines += [*_inputs(samples), *_prompts(samples)]
                 lines += step_lines([item.name for item in made], names_setting(config))
             continue
         from ..._models.prompts.sample_prompts import n_changed
@@ -101,9 +99,11 @@ def _inputs(samples: Sequence[Made]) -> list[str]:
     return lines
 
 
-def _has_times(source: Config) -> bool:
-    """Whether a list has starts and ends, by its first rows. Nothing is guessed of any other list."""
-    return any({SEGMENTS, ALREADY_CUT, WRONG_TIMES} & {*item.read_as} for item in islice(listed_items(source), TIMED))
+def _has_guesses(source: Config) -> bool:
+    """Whether a list has starts and ends, or paths that begin elsewhere, by its first rows."""
+    return any(
+        {SEGMENTS, ALREADY_CUT, WRONG_TIMES, OTHER_ROOT} & {*item.read_as} for item in islice(listed_items(source), TIMED)
+    )
 
 
 def _path(path: str) -> str:
@@ -117,7 +117,8 @@ def _bytes(size: int) -> str:
     return f"{size / length:.1f} {unit}" if unit else some(size, "byte")
 
 
-def folder_lines(title: str, keys: Config, items: Sequence[Item], caption: str, side_files: str = "ignored") -> list[str]:
+def folder_lines(title: str, keys: Config, items: Sequence[Item], caption: str) -> list[str]:
+    usual = Role.SAMPLE if caption == "prompt" else Role.TRAINING
     items = [item if item.problem else replace(item, problem=_fault_of(item)) for item in items]
     read = [item for item in items if not item.problem]
     still = {item.place: is_still(item) for item in read}
@@ -131,24 +132,14 @@ def folder_lines(title: str, keys: Config, items: Sequence[Item], caption: str, 
         "searched": "every frame of numbered images and arrays (every_frame)" * bool(keys.get("every_frame")),
         "not split": ", ".join(_first([_path(pattern) for pattern in keys.get("unsplit", ())])),
         "left out": ", ".join(_first([_path(pattern) for pattern in keys.get("exclude", ())])),
-        "held out by name": _arrays([item for item in read if TEST_ARRAYS in item.read_as]),
-        "stored twice, counted once": _stored_twice(items),
-        "left out by name": _arrays([item for item in items if item.problem.startswith(OTHER_SIDE)]),
-        side_files: _ignored(item for item in items if item.problem),
         "NOT SPLIT": _unsplit_sheets(read),
-        "NOT READ": "; ".join(_unread(items)),
     }
     told = [f"  {label}: {text}" for label, text in lines.items() if text]
-    return [f"{title} {_path(keys['path'])}{first}: {', '.join(found)}", *told]
-
-
-def _arrays(items: Sequence[Item]) -> str:
-    """The arrays of some items whose names give them to another side."""
-    if not items:
-        return ""
-    names = [*map(_path, dict.fromkeys(array_name(item.name) for item in items))]
-    reasons = sorted({item.problem.removeprefix(f"{OTHER_SIDE}: ") for item in items})
-    return f"{', '.join(_first(names))}: {' or '.join(reasons) or some(len(items), 'item')} (include)"
+    return [
+        f"{title} {_path(keys['path'])}{first}: {', '.join(found)}",
+        *_role_lines(items, usual, keys.get("kind") == "list"),
+        *told,
+    ]
 
 
 def _unsplit_sheets(items: Sequence[Item]) -> str:
@@ -157,12 +148,6 @@ def _unsplit_sheets(items: Sequence[Item]) -> str:
         return ""
     choice = "state rows and columns as in --grid 3x4, or --grid none for single samples"
     return f"{some(len(names), 'sample')} that may show several tiles{_such_as(names[0], choice)}"
-
-
-def _stored_twice(items: Sequence[Item]) -> str:
-    arrays = [item for item in items if item.problem.startswith(STORED_TWICE)]
-    told = [f"{_path(item.name)} repeats {on_one_line(item.problem.removeprefix(f'{STORED_TWICE}: '))}" for item in arrays]
-    return "; ".join(_first(told)) + " (include)" * bool(told)
 
 
 def _first(texts: Sequence[str]) -> list[str]:
@@ -208,6 +193,10 @@ def _guesses(read: Sequence[Item], videos: Sequence[Item], caption: str) -> Iter
     if few := marked[FEW_IMAGES]:
         choice = '--sequences always, or sequences="always" in Python, reads them as a video'
         yield f"{some(len(few), 'numbered image')} as photographs, though they could be frames{_such_as(few[0].name, choice)}"
+    if doubtful := marked[UNCERTAIN_AXES]:
+        yield f"{some(len(doubtful), 'item')} of arrays that could be images or videos{_such_as(doubtful[0].name, '--axes')}"
+    if moved := marked[OTHER_ROOT]:
+        yield f"paths that do not begin at the list{_such_as(moved[0].place.file)}"
     if animated := sum(names_image(item.place) for item in videos):
         yield f"{some(animated, 'animated image')} as video"
     if tiles := marked["grids"]:
@@ -238,8 +227,6 @@ def _parts_of_files(marked: defaultdict[str, list[Item]]) -> Iterator[str]:
         yield f"{some(len(logged), 'sample')} in {files(logged, 'event file')}"
     if rows := marked[TABLES]:
         yield f"{examples(rows, 'row')} of {files(rows, 'Parquet file')}"
-    if rows := marked[TEST_TABLES]:
-        yield f"{examples(rows, 'row')} of test or validation files as held out{_such_as(rows[0].name, 'include')}"
     if rows := marked[MASK_COLUMNS]:
         yield f"{examples(rows, 'row')} without their masks (include)"
     if cameras := marked[EPISODES]:
@@ -281,36 +268,26 @@ def _size(item: Item) -> int:
     return 0
 
 
-def _ignored(items: Iterable[Item]) -> str:
-    """Side files by type: first the images and videos, each type with an example, and then the largest other types."""
-    kinds = defaultdict[str, list[Item]](list)
+def _role_lines(items: Iterable[Item], usual: Role, is_list: bool) -> Iterator[str]:
+    """A line for each role and reason: the count, an example, and the option that changes it. No option changes a list."""
+    reasons = defaultdict[Reason, list[Item]](list)
     for item in items:
-        kind = next((words for start, words in IGNORED.items() if item.problem.startswith(start)), "")
-        if item.problem.startswith((NO_FOOTAGE, FORKED)):
-            ending = on_one_line(Path(item.name).suffix.lower(), 12) or "other"
-            kind = "hidden file" if is_hidden(item.name) else f"{ending} file"
-        if kind:
-            kinds[kind].append(item)
-    sizes = {kind: sum(map(_size, own)) for kind, own in kinds.items()}
-    order = sorted(kinds, key=lambda kind: (kind not in IGNORED.values(), -sizes[kind]))
-    shown, rest = order[: 2 * NAMED], order[2 * NAMED :]
-    told = [
-        f"{some(len(kinds[kind]), kind)} of {_bytes(sizes[kind])}"
-        + _such_as(kinds[kind][0].name, "include") * (kind in IGNORED.values())
-        for kind in shown
-    ]  # fmt: skip
-    others = f"{some(sum(len(kinds[kind]) for kind in rest), 'more file')} of {_bytes(sum(sizes[kind] for kind in rest))}"
-    return "; ".join([*told, *[others] * bool(rest)])
+        reasons[reason_of(item.problem, item.read_as, Role.HELD_OUT if item.split == "heldout" else usual)].append(item)
+    for role in Role:
+        of_role = [reason for reason in reasons if reason.role == role]
+        for reason in of_role[:MAX_REASONS]:
+            own = reasons[reason]
+            size = f" ({_bytes(sum(map(_size, own)))})" if role == Role.NOT_READ or not reason.option else ""
+            example = own[0] if reason.option else max(own, key=_size)
+            option = f" ({reason.option})" if reason.option and not is_list else ""
+            yield f"  {role}: {len(own):,}{size}{_such_as(example.name)}: {on_one_line(reason.words, 240)}{option}"
+        if rest := sum(len(reasons[reason]) for reason in of_role[MAX_REASONS:]):
+            yield f"  {role}: {rest:,} more, for other reasons"
 
 
-def _unread(items: Sequence[Item]) -> list[str]:
-    """The files that count against coverage, by their cause."""
-    causes = defaultdict[str, list[Item]](list)
-    for item in items:
-        if item.problem and not item.problem.startswith(SIDE_FILES):
-            causes[item.problem.removeprefix(f"{UNREAD}: ")].append(item)
-    told = []
-    for cause, own in causes.items():
-        more = f" and {len(own) - 1:,} more" * (len(own) > 1)
-        told.append(f"{_path(own[0].name)}{more} ({_bytes(sum(map(_size, own)))}), {on_one_line(cause)}")
-    return _first(told)
+def _prompts(samples: Sequence[Made]) -> list[str]:
+    labels = prompts_in_names([one.file for one in samples if not one.item.caption])
+    if not labels:
+        return []
+    found = f"{some(len({*labels.values()}), 'prompt')} of {some(len(labels), 'sample')}{_such_as(min(labels.values()))}"
+    return [f"  prompts by name: {found} (a .txt beside a sample states another)"]

@@ -12,9 +12,10 @@ from functools import cache
 from typing import NamedTuple
 
 from ..._config.schema import Config
-from ..._datasets.folders.array_sides import NAMED_ARRAYS, TEST_ARRAYS, array_name
 from ..._datasets.items.item import Item, readable
+from ..._datasets.items.places import array_name
 from ..._datasets.listing import listed_items
+from ..._datasets.roles.reasons import NAMED_ARRAYS, TEST_ARRAYS
 from ..._datasets.samples.listing import as_source
 from ...errors import VidmemError
 

@@ -24,7 +24,7 @@ from ..._datasets.folders.named_files import walk_source
 from ..._datasets.folders.sequences import EVERY_FRAME
 from ..._datasets.folders.tree import is_packed, matcher
 from ..._datasets.items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES
-from ..._datasets.own_layouts import PATH
+from ..._datasets.list_root import PATH, root_of_list
 from ..._datasets.samples.listing import as_source, is_folder
 from ...errors import VidmemError
 from .shared_arrays import Claims, claims_of, lost_arrays, names_a_part
@@ -67,7 +67,8 @@ class _Side:
 
             with suppress(VidmemError, OSError):  # the checks before the first job say what is wrong with it
                 rows = read_list(self.path, PATH) if self.path.stat().st_size <= LARGEST_LIST else ()
-                named = {row["path"]: self.path.parent / row["path"] for _, row in rows if "\0" not in row["path"]}
+                root = root_of_list(self.path, self.keys.get("split"))
+                named = {row["path"]: root / row["path"] for _, row in rows if "\0" not in row["path"]}
             resolved = {name: os.path.realpath(path) for name, path in named.items()}
         elif self.path.is_dir():
             real, skipped = cache(os.path.realpath), len(self.path.parts)

@@ -14,9 +14,9 @@ from typing import TYPE_CHECKING
 import yaml
 
 from ..._base.lists.caption_text import decode_text
-from ..trainers.conventions import is_named_by_trainer
-from .folder import REPEATED
-from .roles import ending_of, folders_above
+from ..._datasets.folders.folder import REPEATED
+from ..._datasets.trainers.conventions import is_named_by_trainer
+from .part_names import ending_of, folders_above
 
 if TYPE_CHECKING:
     from .set_files import SetFiles

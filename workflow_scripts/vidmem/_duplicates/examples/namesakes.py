@@ -10,9 +10,10 @@ from collections.abc import Collection, Iterable, Iterator
 from functools import cache, reduce
 from itertools import combinations
 
-from ..items.item import VIDEO_SUFFIXES
-from .endings import TENSORS
-from .roles import (
+from ..._datasets.folders.endings import TENSORS
+from ..._datasets.folders.tree import ARRAYS, is_archive
+from ..._datasets.items.item import VIDEO_SUFFIXES
+from .part_names import (
     BARE,
     CACHES,
     INPUTS,
@@ -30,7 +31,6 @@ from .roles import (
     of_stem,
 )
 from .set_files import SetFiles, is_footage
-from .tree import ARRAYS, is_archive
 
 CACHE_ENDINGS = (*ARRAYS, *TENSORS, ".cache")
 """Trainers add a size, a model or a hash to the names of such files: cat_0512x0512_sdxl.npz."""

@@ -15,19 +15,17 @@ from ..._base.folder_walk import entries_of
 from ..._base.identity import hash_text
 from ..._base.machine.faults import suppress_file_faults
 from ..._base.machine.system import relative
+from ..._datasets.folders.caption_lists import PATH_LISTS, PROMPT_LISTS
+from ..._datasets.folders.episode_lists import folder_of
+from ..._datasets.folders.named_files import walk_source
+from ..._datasets.folders.tree import is_hidden, matcher
+from ..._datasets.formats.archives import open_archive, read_member
+from ..._datasets.items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, Place
+from ..._datasets.items.places import ARRAY, FRAMES, MEMBER, PAGE, Runs, files_of, frames_from, parse_part, part_text, runs_of
+from ..._datasets.roles.reasons import OTHER_SIDE, SIDE_FILES, STORED_TWICE
 from ..._video.files import check_readable
 from ...errors import ClipError
-from ..formats.archives import open_archive, read_member
-from ..items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, Place
-from ..items.places import ARRAY, FRAMES, MEMBER, PAGE, Runs, files_of, frames_from, parse_part, part_text, runs_of
-from .array_sides import OTHER_SIDE
-from .caption_lists import PATH_LISTS, PROMPT_LISTS
-from .episode_lists import folder_of
-from .folder import SIDE_FILES
-from .named_files import walk_source
-from .roles import ending_of, folders_above, of_folder
-from .stored_twice import STORED_TWICE
-from .tree import is_hidden, matcher
+from .part_names import ending_of, folders_above, of_folder
 
 FOOTAGE_ENDINGS = IMAGE_SUFFIXES | VIDEO_SUFFIXES
 MAX_BLANK_BYTES = 64

@@ -11,8 +11,9 @@ import re
 from functools import lru_cache
 from typing import NamedTuple
 
-from .folder import REPEATED
-from .tree import is_archive
+from ..._datasets.folders.folder import REPEATED
+from ..._datasets.folders.tree import is_archive
+from ..._datasets.roles.vocabulary import NEGATIONS
 
 
 def _words(text: str) -> frozenset[str]:
@@ -60,8 +61,6 @@ QUALIFIERS = re.compile(r"x?\d{1,2}|x|map|maps|dir|folder|ground|bicubic|unknown
 SCALE = re.compile(r"(?<=\d)x[2348]$|^x[2348]$", re.I)
 """How sets for super-resolution mark their small images: `X2/0001x2.png`."""
 CAMERA_FOLDER = re.compile(r"observation\.images?\..+|cam(era)?[-_. ](?!roll|upload).+|.+[-_. ]cam|image_0[0-3]", re.I)
-NEGATIONS = _words("no non not with without")
-"""`with_mask` and `without_mask` are classes."""
 OTHER_CLASSES = _words("C up down forward straight stop no_mask no-mask nomask without_mask")
 """Beside a folder of such a name, `A`, `left` and `mask` are classes."""
 NO_CLASS = re.compile(

@@ -1,0 +1,86 @@
+"""Which samples are of one prompt, where only their names tell it. Standard library only."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter, defaultdict
+from collections.abc import Collection
+from itertools import filterfalse
+
+from ..roles.vocabulary import ARTICLES, PREPOSITIONS, WEIGHTS, read_name
+from .conventions import read_by_conventions
+from .name_parts import ARRAY_SUFFIX, only_says_samples, split_tile, without_suffix
+from .saved_inputs import FREELY_NAMED
+
+MAX_OF_SOLE_PROMPT = 20
+"""If more samples all have one text, it more likely names their run."""
+_COUNTER = r"(?:(?:seed|sample|step|idx|rank|rep|s)[-_= ]?)?\d+"
+_COUNTERS = re.compile(rf"^(?:{_COUNTER}(?:[-_]+|$))+|(?:[-_ ]+{_COUNTER}| \(\d+\))+_?$", re.IGNORECASE)
+_NUMBERED_PROMPT = re.compile(r"(?:(?<![a-z])prompt[-_= ]?|(?<![^/])p(?=\d+[-_]s))0*(\d+)", re.IGNORECASE)
+_UNSPACED_SENTENCE = re.compile("[\u3040-\u30ff\u4e00-\u9fff]{6}")
+"""Chinese and Japanese have no spaces."""
+
+
+def prompts_in_names(files: Collection[str]) -> dict[str, str]:
+    """Relative path of a sample -> a label of its prompt, for the samples that share their prompt with another file.
+
+    >>> prompts_in_names(["a red car-0.mp4", "a red car-1.mp4", "sample-0.mp4", "sample-1.mp4"])
+    {'a red car-0.mp4': 'a red car', 'a red car-1.mp4': 'a red car'}
+    """
+    paths = {file: split_tile(file)[0] for file in files}
+    known = {path: own for path, own in read_by_conventions(set(paths.values())).items() if own.trainer not in FREELY_NAMED}
+    labels = {path: f"{own.folder}/{own.prompt}".lstrip("/") for path, own in known.items() if own.prompt}
+    labels |= _sentences(set(paths.values()) - known.keys())
+    others = set(paths.values()) - known.keys() - labels.keys()
+    labels |= {path: f"prompt {found[1]}" for path in others if (found := _NUMBERED_PROMPT.search(path))}
+    wholes = {(labels[path], path if file.endswith(")") else file) for file, path in paths.items() if path in labels}
+    counts = Counter(label for label, _ in wholes)
+    if len(counts) == 1 and len(wholes) > MAX_OF_SOLE_PROMPT and not known:
+        return {}
+    return {file: labels[path] for file, path in paths.items() if counts[labels.get(path, "")] > 1}
+
+
+def _sentences(paths: Collection[str]) -> dict[str, str]:
+    """A sentence is a prompt. So are phrases that repeat each other's numbers, and any text with the numbers of a sentence."""
+    split = {path: _text_and_numbers(path) for path in paths}
+    numbers = defaultdict[str, set[tuple[str, ...]]](set)
+    for text, own in split.values():
+        numbers[text].add(own)
+    alike = defaultdict[frozenset[tuple[str, ...]], list[str]](list)
+    for text in filterfalse(_names_model, filter(None, numbers)):
+        alike[frozenset(numbers[text])].append(text)
+    prompts = set[str]()
+    for texts in alike.values():
+        if any(map(_is_sentence, texts)) or sum(map(_is_phrase, texts)) > 1:
+            prompts.update(texts)
+    return {path: text for path, (text, _) in split.items() if text in prompts}
+
+
+def _text_and_numbers(path: str) -> tuple[str, tuple[str, ...]]:
+    """The name of a file without its counters, or that of its folder if nothing else is left; and these counters."""
+    numbers: list[str] = []
+    for part in reversed(ARRAY_SUFFIX.sub("", without_suffix(path)).split("/")[-2:]):
+        text = _COUNTERS.sub("", part)
+        if not only_says_samples(text):
+            return text, tuple(numbers or _COUNTERS.findall(part)[-1:])
+        numbers.append(part)
+    return "", ()
+
+
+def _names_model(text: str) -> bool:
+    words = read_name(text).other_words
+    return len(words) < 4 and not WEIGHTS.isdisjoint(words) and text.lower().split(" ")[0] not in ARTICLES
+
+
+def _is_sentence(text: str) -> bool:
+    words = re.findall(r"[^\W_]+", text.lower())
+    has_grammar = not ARTICLES.isdisjoint(words[:-1]) or not PREPOSITIONS.isdisjoint(words[1:-1])
+    if has_grammar and not any(only_says_samples(word) for word in words[:1]):  # samples_with_ema
+        return words[0] in ARTICLES or " " in text or _is_phrase(text)
+    return bool(_UNSPACED_SENTENCE.search(text))
+
+
+def _is_phrase(text: str) -> bool:
+    """The names of runs have no spaces, and are short or have numbers."""
+    n_words = len(read_name(text).other_words)
+    return n_words > 1 if " " in text else n_words > 3 and not re.search(r"\d", text)
