@@ -219,7 +219,7 @@ def test_files_of_like_names_are_different_clips(tmp_path):
     source = {"name": "f", "kind": "folder", "path": str(tmp_path), "split": "member", "captions": "filename"}
     items = [item for _, item in list_corpus([source])]
     assert len({item.clip_id for item in items}) == 6
-    assert [item.name for item in items if item.problem] == ["x.png"]  # the preview of x.mp4
+    assert not any(item.problem for item in items)  # no pixels show that x.png is a preview
 
 
 @pytest.mark.parametrize(

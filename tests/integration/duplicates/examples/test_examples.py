@@ -95,7 +95,7 @@ def test_the_settings_of_a_trainer_name_folders_of_any_name(tmp_path):
 
 
 def test_a_common_name_is_told_apart_by_its_folder(tmp_path, monkeypatch):
-    monkeypatch.setattr("vidmem._datasets.folders.namesakes.MAX_PARTS", 2)
+    monkeypatch.setattr("vidmem._duplicates.examples.namesakes.MAX_PARTS", 2)
     pairs = {f"all/notes/s{number}/one.json": f"all/shots/s{number}/one.png" for number in range(3)}
     examples = examples_in(write_set(tmp_path, [*pairs, *pairs.values()]))
     assert {name: examples.example_of(name) for name in pairs} == pairs

@@ -9,6 +9,7 @@ import pandas as pd
 import pytest
 
 from long_videos import write
+from trainer_folders import fill, pan
 from training_sets import LAYOUTS, contents, examples_in, files_of_example, json_lines, split_set, write_set
 from vidmem._duplicates.examples.deletable import verdicts
 from vidmem._duplicates.split.choice import SIDES
@@ -50,14 +51,20 @@ def test_no_example_is_torn_no_file_vanishes_and_the_source_is_safe(tmp_path, la
 
     gone = {one: "a duplicate" for one, part in examples.parts.items() if part.example == dropped}
     deletable = {name for name, verdict in verdicts(examples, gone).items() if not verdict.keep}
-    previews = {file.replace(".mp4", ".png") for file in duplicate if file.endswith(".mp4")}  # nobody has compared them
-    assert deletable == {file for file in duplicate if (source / file).exists()} - previews
+    assert deletable == {file for file in duplicate if (source / file).exists()}
 
     for path in (tmp_path / "out").glob("*/**/*"):
         name = path.relative_to(tmp_path).as_posix().lower()
         if path.is_file() and (path.suffix not in (".png", ".jpg", ".mp4") or "mask" in name or "segmentation" in name):
             path.write_text("rewritten")
     assert contents(source) == before
+
+
+def test_the_preview_of_a_duplicate_is_kept_because_nobody_has_compared_it(tmp_path):
+    write(tmp_path / "a.mp4", pan(0, 4))
+    examples = examples_in(fill(tmp_path, {"a.png": pan(0, 4)[0]}))
+    found = verdicts(examples, dict.fromkeys(examples.parts, "a duplicate"))
+    assert {name: verdict.keep for name, verdict in found.items()} == {"a.mp4": False, "a.png": True}
 
 
 def coco(names):

@@ -20,7 +20,7 @@ from ..._datasets.folders.folder import REPEATED
 from ..._datasets.folders.media_tables import TABLES
 from ..._datasets.items.item import Item, Place, has_own_files, readable
 from ..._datasets.items.segments import WRONG_TIMES
-from ..._datasets.roles.reasons import PREVIEW
+from ..._datasets.roles.reasons import NO_PREVIEWS, PREVIEW
 from .annotations import DIGEST, table_annotations
 from .file_lists import FileList, ListReader, Mention
 from .namesakes import MAX_PARTS, Namesakes
@@ -293,10 +293,10 @@ class Examples:
         return parts
 
     def _rank(self, clip_id: str) -> tuple[bool, bool, str]:
-        """An example is named after its part with a caption, and not after an input."""
+        """An example is named after its part with a caption, and not after an input or a cover."""
         item = self.files.items[clip_id]
         name = self.files.names[clip_id][0]
-        return not item.caption, bool(self._words_of(name) & INPUTS), item.name
+        return not item.caption, bool(self._words_of(name) & INPUTS) or NO_PREVIEWS in item.read_as, item.name
 
     def _role(self, clip_id: str, group: Sequence[str]) -> str:
         name = self.files.names[clip_id][0]

@@ -12,7 +12,7 @@ from itertools import combinations
 
 from ..._datasets.folders.endings import TENSORS
 from ..._datasets.folders.tree import ARRAYS, is_archive
-from ..._datasets.items.item import VIDEO_SUFFIXES
+from ..._datasets.items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES
 from .part_names import (
     BARE,
     CACHES,
@@ -121,6 +121,9 @@ class Namesakes:
         for first, *others in self._samples.values():
             yield from ((first, other) for other in others)
         yield from self._counterparts()
+        for names in self._beside.values():  # a video's cover need not show one of its frames
+            videos = [name for name in names if ending_of(name) in VIDEO_SUFFIXES]
+            yield from ((video, name) for video in videos[:1] for name in names if ending_of(name) in IMAGE_SUFFIXES)
         for name in filter(self._is_data, self._stems):
             yield from ((owner, name) for owner in self.near(name) or self.around(name))
         inputs = [name for name in self._stems if self.role(name).words & INPUTS]
