@@ -72,7 +72,7 @@ MOVED = {
     "corpus._at_model_size": "_datasets.at_model_size",
     "corpus._captions": "_datasets.folders.captions _base.lists.list_cells _datasets.folders.caption_lists",
     "corpus._contents": "_datasets.folders.contents",
-    "corpus._folders": "_datasets.folders.folder _datasets.folders.sequences",
+    "corpus._folders": "_datasets.folders.folder _datasets.roles.reasons _datasets.folders.sequences",
     "corpus._grids": "_video.grids",
     "corpus._guesses": "_datasets.items.guesses _video.files _base.folder_walk",
     "corpus._headers": "_video.headers",
