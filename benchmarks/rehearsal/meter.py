@@ -15,8 +15,9 @@ from types import FrameType
 INTERVAL_S = 0.01
 PIXEL_CODE = re.compile(
     r"vidmem/(_video/|_align/|_extract/(descriptors|flow|feature_map|onnx)|_verify/copies|_sources/relations|_calibrate/controls)"
+    r"|vidmem/_report/exhibits/figures\.py"
 )
-"""Modules that decode, embed, align or verify frames. Their work follows the queries, whatever the size of the corpus."""
+"""Modules that decode, embed, align, verify or draw frames. Their work follows the queries, whatever the corpus's size."""
 
 
 def memory_mb() -> dict[str, float]:

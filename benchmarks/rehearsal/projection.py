@@ -16,8 +16,8 @@ from .runs import Design, Run
 
 TABLE_COPIES = 2
 """A job is assumed to hold each table that it reads so many times."""
-ONE_PASS_RULES = ("show_memorization", "write_report")
-"""Their work on the corpus is to write or to read tables/clips.csv, which is one table for all models."""
+ONE_PASS_RULES = ("show_corpus", "show_memorization", "write_report")
+"""Their work on the corpus is one pass for all models, such as that over tables/clips.csv."""
 MIN_GROWTH_S = 1.0
 """Below this time, noise would decide the exponent of a job's growth."""
 

@@ -14,8 +14,10 @@ import numpy as np
 import pandas as pd
 
 from ..._base.packed import PackedSort
+from ..._base.seeding import seed_of
 from ..._base.shards import load_shards
 from ..._base.store import load_table, stacked
+from ..._base.table_parts import StoredParts
 from ..._config.coverage import has_only_pairs
 from ..._extract.clip_features import motion_features, open_features
 from ..._metrics.motion_comparison import verdict_filter
@@ -28,6 +30,8 @@ STATUS_KEYS = ["set", "source", "split", "status", "reason"]
 STATUS_COLUMNS = [*STATUS_KEYS, "clips", "frames", "copies", "mean_information"]
 MAX_REASONS = 50
 """Reasons of one status that a corpus beyond MAX_LISTED_ITEMS names. Each file may have its own, with its length or name."""
+SAMPLED_VIDEOS = 1000
+"""The paper's filter reads every flow field, which takes ten hours for WebVid. So it gets a sample of so many videos."""
 OTHER_REASONS = "other reasons"
 WINDOW_CLASSES = {"static": "static", "affine": "affine", "entropy": "entropy", "moving": ""}
 """Column -> what natural_windows says."""
@@ -40,18 +44,25 @@ def make(run: Run) -> None:
     run.save_table("corpus_status", statuses.sort_values(STATUS_KEYS, ignore_index=True))
     k, rule = run.settings["motion"]["k"], verdict_filter(run.settings["motion"])
     tables = []
-    for files in map(load_shards, run.lists("motion").values()):
+    only_pairs = has_only_pairs(run.settings["motion"])
+    notes = ["Only the videos of the pairs, baseline and controls are counted."] if only_pairs else []
+    for name, listed in run.lists("motion").items():
+        files = load_shards(listed)
+        n_clips = sum(StoredParts(path).n_rows for path in files["clips"])
+        stride = n_clips // SAMPLED_VIDEOS if rule.per_frame and not only_pairs else 1
+        if stride > 1:
+            notes.append(f"One video in {stride:,} of {name} is counted, at random.")
         windows = Counter[tuple[str, str, str]]()
         for clips, array, pairs in zip(files["clips"], files["flows"], files["pairs"], strict=True):
             rows = load_table(pairs)
             if rule.per_frame:
                 flows = open_features(clips, array, pairs)
-                rows = rows.assign(entropy=flows.measures_of(list(flows.spans), per_frame=True).entropy)
+                chosen = [clip_id for clip_id in flows.spans if not seed_of("windows", clip_id) % max(1, stride)]
+                rows = rows[rows["clip_id"].isin(chosen)].assign(entropy=flows.measures_of(chosen, per_frame=True).entropy)
             windows += _count_windows(load_table(clips, ["clip_id", "set", "split"]), rows, k, rule)
         tables.append(_window_shares(windows))
     motion = pd.concat(tables, ignore_index=True)
-    of_pairs = "Only the videos of the pairs, baseline and controls are counted."
-    run.save_table("corpus_motion", motion, note=of_pairs if has_only_pairs(run.settings["motion"]) else "")
+    run.save_table("corpus_motion", motion, note=" ".join(notes))
 
 
 def statuses_of(parts: Iterable[pd.DataFrame]) -> pd.DataFrame:

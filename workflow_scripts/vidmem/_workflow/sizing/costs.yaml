@@ -247,7 +247,8 @@ rules:
      seconds: {job: 0.9, clips: 5.0e-5, clips * clips * not blocks: 6.5e-9, keyframes * keyframes * not blocks * compare_content: 1},
      memory_mb: {job: 1000, clips: 2.0e-4, index_mb * not blocks: 1}}
   curate_prompts: {wildcard: corpus, seconds: {job: 0.3, clips: 1.5e-5}, memory_mb: {job: 700, clips: 2.7e-4}}
-  list_prompts: &prompts {wildcard: model, sets: [generated], when: [not from_files], seconds: *table_s, memory_mb: {job: 1000}}
+  list_prompts: &prompts
+    {wildcard: model, sets: [generated], when: [not from_files], seconds: *table_s, memory_mb: {job: 1000, corpus_clips: 2.2e-4}}
   list_negatives: {<<: *prompts, when: [guided]}
 
   # Rules that load a diffusion model. Its weights come on top. `vidmem estimate` counts their network evaluations exactly.
@@ -282,7 +283,7 @@ rules:
   judge_detectors: {min_mb: 3000, seconds: {job: 0.3, samples: 0.01}}
   decide: &scanning {threads: [1, 8], scans: true, min_mb: 3000, seconds: *table_s, memory_mb: *scan_mb}
   show_corpus:
-    {min_mb: 3000, seconds: {<<: *table_s, corpus_pairs: 4.0e-7, corpus_pairs * per_frame: 1.0e-5},
+    {min_mb: 3000, seconds: {<<: *table_s, corpus_pairs: 4.0e-7, corpus_pairs * per_frame: 2.5e-6},
      memory_mb: {<<: *table_mb, shard_pairs: 4.0e-4}}
   show_prompts: {min_mb: 3000}
   show_labels: &exhibit {min_mb: 3000, seconds: *table_s, memory_mb: *table_mb}
