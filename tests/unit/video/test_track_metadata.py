@@ -10,7 +10,8 @@ from PIL import Image
 from pillow_heif import from_pillow
 
 from footage import picture, read_video, write_video
-from packed_footage import pixels, source_of
+from packed_footage import source_of
+from vidmem._datasets.folders.contents import first_frame
 from vidmem._datasets.items.item import Item, Place
 from vidmem._datasets.listing import list_source
 from vidmem._datasets.reading import read_item
@@ -114,11 +115,11 @@ def test_attributes_from_a_mac_are_no_clips(tmp_path):
     assert "macOS" in other.problem
 
 
-def test_a_picture_with_the_name_of_a_video_is_its_preview(tmp_path):
+def test_a_frame_with_the_name_of_its_video_is_its_preview(tmp_path):
     for name in ("a.mp4", "b.mp4"):
         write_video(tmp_path / name)
     for name in ("a.png", "b.mp4.jpg", "c.png"):
-        Image.fromarray(pixels(0)).save(tmp_path / name)
+        Image.fromarray(first_frame(Place(str(tmp_path / "a.mp4")))).save(tmp_path / name)
     told = {item.name: item.problem for item in list_source(source_of("folder", tmp_path, captions="none"))}
     assert told == {"a.mp4": "", "a.png": "the preview of a.mp4", "b.mp4": "", "b.mp4.jpg": "the preview of b.mp4", "c.png": ""}
     alone = {item.name: item.problem for item in list_source(source_of("images", tmp_path, captions="none"))}
