@@ -333,5 +333,5 @@ def test_the_results_of_a_release_open(tmp_path, release):
 @pytest.mark.parametrize("training", ["t", "t/list.csv"])
 def test_a_scan_stops_without_a_readable_training_item(folder, tmp_path, training):
     fill(tmp_path, {"t/a.mp4": b"no video", "t/list.csv": "path\nlost/a.mp4\n"})
-    with pytest.raises(vidmem.errors.VidmemError, match="a training item that can be read.*a.mp4"):
+    with pytest.raises(vidmem.errors.VidmemError, match="a training item that can be read\n.*a.mp4"):
         vidmem.scan(tmp_path / training, [view(0)], descriptors=FAST, progress=False)
