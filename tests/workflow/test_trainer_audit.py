@@ -216,6 +216,7 @@ def test_the_gate_lets_a_document_be_excluded_that_a_release_ignored(audited):
 def test_the_gate_compares_samples_where_a_release_took_each_for_a_prompt(audited):
     now, old = (json.loads(json.dumps(audited[2])) for _ in range(2))
     old["provenance"]["vidmem"] = "0.6.0"
+    old["models"]["sample"]["training"] = {"n_clips": 2, "n_compared": 2}
     model = now["models"]["sample"]
     model["read_as"]["generated"].append("named_prompts")
     model |= {"prompts": ["named-a"], "n_prompts": 1}

@@ -5,6 +5,7 @@ Texts hold the names of users' files, so they are untrusted.
 
 from __future__ import annotations
 
+import posixpath
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
@@ -12,6 +13,7 @@ from .._base.text import on_one_line, percent, sentence, short_name, some
 from .._calibrate.threshold_choice import COUNTS_SOURCES
 from .._config.first_pass import SMALL_PRESET
 from .._datasets.arrays.set_axes import AXES_HINT, UNCERTAIN_AXES
+from .._datasets.roles.reasons import BY_PROBLEM, SAVED_INPUT
 from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, WORDS
 from .._decide.rules import GRID_REMEDY
 from .._metrics.registry import KINDS, REGIONS
@@ -207,7 +209,10 @@ def left_out_notes(covered: Mapping[str, Any], side: str) -> Iterator[Note]:
         yield Note(key, NOT_COMPARED, {"n": len(names)}, text)
     for found in covered.get("left_out", ()):
         listed = ", ".join(short_name(name, 60) for name in found["files"][:NAMED])
-        if found["n"] > NAMED:
+        if found["reason"] == BY_PROBLEM[SAVED_INPUT].words:  # a trainer's long names would read like those of copies
+            folders = sorted({short_name(posixpath.dirname(name), 60) or "the top folder" for name in found["files"]})
+            listed = f"{some(found['n'], 'file')} in {', '.join(folders[:NAMED])}{' and more' * (len(folders) > NAMED)}"
+        elif found["n"] > NAMED:
             listed += f" and {found['n'] - NAMED:,} more"
         text = f"Left out of the {HELD[side]} ({found['reason']}): {listed}. If that is wrong, use --include or include=."
         yield Note("left_out", NOT_COMPARED, {"n": found["n"]}, text)

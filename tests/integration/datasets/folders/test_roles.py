@@ -68,7 +68,7 @@ def test_a_copy_under_any_name_is_read_or_named(tmp_path, form):
         file = name.partition("/")[0] if "npz" in name else name
         own = [one.item for one in list_made("m", model(folder)) if one.file.startswith(file)]
         if not own:
-            assert file in notes(folder), (name, array.shape, array.dtype)
+            assert file.removesuffix("/0.png") in notes(folder), (name, array.shape, array.dtype)
         elif not own[0].problem:  # the answer names what is not read
             assert np.corrcoef(glimpses(own[0].place)[0][..., 0].ravel(), copies[0, ..., 0].ravel())[0, 1] > 0.9, name
 
@@ -104,7 +104,7 @@ def test_files_and_arrays_get_the_same_roles(tmp_path, real, generated, ending):
 def test_the_first_training_batch_is_no_sample(tmp_path):
     fill(tmp_path, {"sanity_check/a-cat.png": view(0), "sample/real_000500_00_20260101120000.png": view(1), "0.png": view(2)})
     assert samples(tmp_path) == ["0.png", "sample/real_000500_00_20260101120000.png"]
-    assert "sanity_check/a-cat.png" in notes(tmp_path)
+    assert "1 file in sanity_check" in notes(tmp_path)
 
 
 def test_files_of_training_data_are_searched_under_any_name(tmp_path):
