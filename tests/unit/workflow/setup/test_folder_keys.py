@@ -86,7 +86,7 @@ def test_a_corpus_of_images_keeps_every_frame(tmp_path, schema):
 def test_the_inventory_says_how_to_read_a_handful_of_images_as_a_video(tmp_path, schema):
     on_white = np.pad(pan(0, 4), ((0, 0), (32, 32), (32, 32), (0, 0)), constant_values=255)
     fill(tmp_path, {f"t/{number:02}.jpg": image for number, image in enumerate(on_white)} | {"m/a.png": view(0)})
-    assert inventory(configured(schema, "t", "m"))[2] == (
+    assert inventory(configured(schema, "t", "m"))[1] == (
         "  read as: 4 numbered images as photographs, though they could be frames, such as 00.jpg "
         '(--sequences always, or sequences="always" in Python, reads them as a video)'
     )
@@ -99,7 +99,7 @@ def test_the_inventory_says_what_was_understood(tmp_path, schema):
     fill(tmp_path / "t", {"more\x1b[2J.7z": bytes(3000), "lost.mp4": POINTER, ".thumbnails/a.png": bytes(10)})
     write(tmp_path / "t/film.mp4", pan(1, 32))
     fill(tmp_path / "m", {"a.png": grid([*map(view, range(4))], 2, 2), "b.webp": animated(pan(0, 4), "webp", duration=250)})
-    assert inventory(configured(schema, "t", "m")) == [
+    assert inventory(configured(schema, "t", "m"), in_full=True) == [
         "Training data t: 2 videos (3.0 s), 1 image, 1 caption",
         "  training item: 3, such as 10_cat/a.png: images and videos (--exclude)",
         "  other data: 1, such as .thumbnails/a.png: hidden (--include)",

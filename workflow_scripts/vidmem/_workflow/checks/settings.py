@@ -50,7 +50,7 @@ def show_reading(run: Run) -> None:
         from ..setup.inventory import inventory
 
         check_name_pattern(run.config)
-        tell(inventory(run.config, in_full="training" in run.config["corpora"]))  # the corpus of --training
+        tell(inventory(run.config, in_full=True))
 
 
 def check_targets(run: Run) -> None:

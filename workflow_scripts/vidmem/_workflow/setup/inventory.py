@@ -31,6 +31,7 @@ from ..._datasets.listing import LISTED_FILES, listed_items
 from ..._datasets.reading import Wanted
 from ..._datasets.recording import Recording
 from ..._datasets.roles.reasons import (
+    BY_MARK,
     Reason,
     Role,
     reason_of,
@@ -56,7 +57,7 @@ CAPTIONS = {
 
 
 def inventory(config: Config, in_full: bool = False) -> list[str]:
-    """Lines on the folders of all corpora and models, and on texts of prompts. `in_full` adds the lists without a guess."""
+    """Lines on the folders of all corpora and models, and on texts of prompts. `in_full` adds what is read without a guess."""
     lines = []
     used = {entry["corpus"] for kind in ("models", "inversions") for entry in config[kind].values()}
     used |= {config.get("duplicates")}
@@ -64,18 +65,18 @@ def inventory(config: Config, in_full: bool = False) -> list[str]:
         if source["kind"] in ("folder", "images", "list") and not source["repository"]:
             with suppress(VidmemError):  # the checks before the first job say what is wrong
                 title = "Held-out data" if source["split"] == "heldout" else "Training data"
-                if source["kind"] != "list" or in_full or _has_guesses(source):
+                if source["kind"] != "list" or (in_full and "training" in used) or _has_guesses(source):
                     items = list(islice(listed_items(source), LISTED_FILES))
-                    lines += folder_lines(title, source, items, "caption")
+                    lines += folder_lines(title, source, items, "caption", in_full)
     for name, model in config["models"].items():
         if model["kind"] == "files":
             with suppress(VidmemError):
                 side = left_out_items(name, model)
                 samples = [one for one in list_made(name, model) if not one.item.problem]
                 made = [replace(one.item, name=one.file) for one in samples]
-                counts, *details = folder_lines("Samples", model, made + side, "prompt")
+                counts, *details = folder_lines("Samples", model, made + side, "prompt", in_full)
                 lines += [counts.removesuffix(", 0 prompts"), *details]  # the lines on steps may count prompts by file names
-                lines += [*_inputs(samples), *_prompts(samples)]
+                lines += [*_inputs(samples), *(_prompts(samples) if in_full else ())]
                 lines += step_lines([item.name for item in made], names_setting(config))
             continue
         from ..._models.prompts.sample_prompts import n_changed
@@ -117,7 +118,7 @@ def _bytes(size: int) -> str:
     return f"{size / length:.1f} {unit}" if unit else some(size, "byte")
 
 
-def folder_lines(title: str, keys: Config, items: Sequence[Item], caption: str) -> list[str]:
+def folder_lines(title: str, keys: Config, items: Sequence[Item], caption: str, in_full: bool = True) -> list[str]:
     usual = Role.SAMPLE if caption == "prompt" else Role.TRAINING
     items = [item if item.problem else replace(item, problem=_fault_of(item)) for item in items]
     read = [item for item in items if not item.problem]
@@ -134,10 +135,11 @@ def folder_lines(title: str, keys: Config, items: Sequence[Item], caption: str) 
         "left out": ", ".join(_first([_path(pattern) for pattern in keys.get("exclude", ())])),
         "NOT SPLIT": _unsplit_sheets(read),
     }
+    with_role = [item for item in items if in_full or item.problem or not BY_MARK.keys().isdisjoint(item.read_as)]
     told = [f"  {label}: {text}" for label, text in lines.items() if text]
     return [
         f"{title} {_path(keys['path'])}{first}: {', '.join(found)}",
-        *_role_lines(items, usual, keys.get("kind") == "list"),
+        *_role_lines(with_role, usual, keys.get("kind") == "list"),
         *told,
     ]
 
