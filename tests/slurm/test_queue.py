@@ -58,7 +58,8 @@ def test_models_run_side_by_side_and_no_gpu_is_used_twice(cluster, project):
     assert first.wait() == 0, first.text()[-6000:]
     submitted = first.jobs()
     targets = [f"results/smoke/data/generated-{name}/{shard}.clips.parquet" for name in models for shard in range(2)]
-    run = Run(cluster, folder, *targets, *changed(folder, "shards", 2))
+    threads = ("--set-threads", "generate_clips=2")  # the node has two cores for each GPU, and a job asks for four
+    run = Run(cluster, folder, *targets, *threads, *changed(folder, "shards", 2))
     assert run.wait() == 0, run.text()[-6000:]
     jobs = gpu_jobs(folder)
     pairs = at_once(jobs)
