@@ -51,13 +51,14 @@ def make(run: Run) -> None:
         n_clips = sum(StoredParts(path).n_rows for path in files["clips"])
         stride = n_clips // SAMPLED_VIDEOS if rule.per_frame and not only_pairs else 1
         if stride > 1:
-            notes.append(f"One video in {stride:,} of {name} is counted, at random.")
+            notes.append(f"One training video in {stride:,} of {name} is counted, at random.")
         windows = Counter[tuple[str, str, str]]()
         for clips, array, pairs in zip(files["clips"], files["flows"], files["pairs"], strict=True):
             rows = load_table(pairs)
             if rule.per_frame:
                 flows = open_features(clips, array, pairs)
-                chosen = [clip_id for clip_id in flows.spans if not seed_of("windows", clip_id) % max(1, stride)]
+                held_out = set(flows.clips.loc[flows.clips["split"] == "heldout", "clip_id"])
+                chosen = [one for one in flows.spans if one in held_out or not seed_of("windows", one) % max(1, stride)]
                 rows = rows[rows["clip_id"].isin(chosen)].assign(entropy=flows.measures_of(chosen, per_frame=True).entropy)
             windows += _count_windows(load_table(clips, ["clip_id", "set", "split"]), rows, k, rule)
         tables.append(_window_shares(windows))
