@@ -181,9 +181,10 @@ def cog_video_x():
         num_attention_heads=2, attention_head_dim=16, in_channels=8, out_channels=8, time_embed_dim=8, num_layers=2,
         text_embed_dim=2 * WIDTH, sample_width=4, sample_height=4, sample_frames=9, max_text_seq_length=226,
     )  # fmt: skip
+    # Its tiles have half the sample size. Those of a smaller size than the real one do not join to a whole frame.
     autoencoder = diffusers.AutoencoderKLCogVideoX(
-        block_out_channels=(8,) * 4, latent_channels=8, layers_per_block=1, norm_num_groups=2, sample_height=32,
-        sample_width=32,
+        block_out_channels=(8,) * 4, latent_channels=8, layers_per_block=1, norm_num_groups=2, sample_height=480,
+        sample_width=720,
     )  # fmt: skip
     schedule = noise_schedule(
         diffusers.CogVideoXDDIMScheduler, prediction_type="v_prediction", rescale_betas_zero_snr=True,
