@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 
 import numpy as np
@@ -24,6 +24,7 @@ from .._sources.table import Sources
 
 DEPTH = 256  # best references kept for each query clip; a query clip with more near-duplicates than that gets no score
 QUERY_CLIPS = 128  # query clips in a block, which bounds its memory
+OPEN_QUERY_CLIPS = 16  # the same for references that are open already, where a further scan costs little
 
 
 class Footage(NamedTuple):
@@ -120,8 +121,9 @@ def nearest_motion(
 
 def _candidates(
     queries: ClipFeatures, names: Sequence[str], references: ReferenceShards, rule: MotionRule, most: int
-) -> list[tuple[MotionBlock, Candidates]]:
-    """Query clips in blocks, and their candidates. Each shard is opened once for all blocks."""
-    blocks = [block_of(queries, some, rule, query=True) for some in in_blocks(names, QUERY_CLIPS)]
-    requests = [MotionRequest(block, rule, [rule.filter.sides], most) for block in blocks]
-    return list(zip(blocks, scan_motion(requests, references), strict=True))
+) -> Iterator[tuple[MotionBlock, Candidates]]:
+    """Query clips in blocks, and their candidates. Stored shards are opened once for all blocks, which must then be held."""
+    for batch in in_blocks(names, OPEN_QUERY_CLIPS) if isinstance(references, OpenReferences) else [names]:
+        blocks = [block_of(queries, some, rule, query=True) for some in in_blocks(batch, QUERY_CLIPS)]
+        requests = [MotionRequest(block, rule, [rule.filter.sides], most) for block in blocks]
+        yield from zip(blocks, scan_motion(requests, references), strict=True)
