@@ -12,4 +12,4 @@ outputs:
     node: '[0, 1, 2]'
     threshold:
       float32 3: [0.195, 0.195, 0.195, 0.195]
-  curation/tiny/links/0-0.parquet: {node: '[]', root: '[]'}
+  curation/tiny/links/0-0.parquet: {n_links: '[]', node: '[]', root: '[]'}

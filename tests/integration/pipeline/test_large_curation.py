@@ -11,8 +11,9 @@ from vidmem._base import table_parts
 from vidmem._base.store import load_table, save_array, save_table, save_table_parts
 from vidmem._base.table_parts import StoredParts
 from vidmem._datasets.items.item import shard_of_clip
+from vidmem._models.prompts import near_duplicates
 from vidmem._models.prompts.audit_prompts import prompts_of_corpus, prompts_of_shards
-from vidmem._models.prompts.caption_ranks import curated_ranks
+from vidmem._models.prompts.caption_ranks import MOST_DUPLICATES, curated_ranks
 from vidmem._models.prompts.curation import curate, static_signals
 from vidmem._models.prompts.prompt_lists import load_named_lists
 from vidmem._pipeline.curation import caption_tiles, links, pooling
@@ -120,6 +121,36 @@ def test_two_equal_clips_in_more_shards_and_blocks(stream, tmp_path, columns):
     pd.testing.assert_frame_equal(in_blocks(tmp_path, clips, frames, 4, 3), at_once(tmp_path, clips, frames))
 
 
+@pytest.mark.parametrize("max_links", [5, 100])
+def test_a_chain_of_look_alikes_does_not_outrank_duplicates(stream, tmp_path, monkeypatch, max_links):
+    monkeypatch.setattr(near_duplicates, "MAX_LINKS", max_links)
+    shots = footage(stream, 25)
+    frames = {f"chain-{number}": shots[number : number + 2] for number in range(24)}
+    frames |= dict.fromkeys((f"few-{number}" for number in range(4)), footage(stream, 40))
+    frames |= dict.fromkeys((f"many-{number}" for number in range(12)), footage(stream, 3))
+    clips = clip_table(list(frames), caption=list(frames))
+    for signals in (at_once(tmp_path, clips, frames), in_blocks(tmp_path, clips, frames, 2, 3)):
+        groups = signals.groupby(signals["prompt"].str.partition("-")[0])
+        assert groups[MOST_DUPLICATES].agg(set).to_dict() == {"chain": {1, 2}, "few": {3}, "many": {11}}
+        assert groups["n_near_duplicate_clips"].min()["chain"] == 23
+
+
+def test_links_of_a_release_count_whole_clusters(stream, tmp_path):
+    shots = footage(stream, 6)
+    frames = {f"chain-{number}": shots[number : number + 2] for number in range(5)}
+    references = stored(tmp_path, clip_table(list(frames), caption=list(frames)), frames, 1)
+    released = pd.DataFrame({"node": [1, 2, 3, 4], "root": 0})
+    assert list(Clusters([references.files[0][0]], [released]).duplicates_by_caption()) == [4] * 5
+
+
+def test_counting_links_is_linear_in_the_size_of_a_cluster(stream, tmp_path, monkeypatch, compared):
+    monkeypatch.setattr(near_duplicates, "MAX_LINKS", 10)
+    frames = dict.fromkeys(map(str, range(200)), footage(stream, 2))
+    (found,) = links_of(stored(tmp_path, clip_table(list(frames)), frames, 1), 1)
+    assert set(found["n_links"]) == {10}
+    assert len(compared) <= 10 * len(frames)
+
+
 @pytest.fixture
 def compared(monkeypatch):
     """Grows by one for each pair that is compared by its keyframes."""
@@ -134,10 +165,11 @@ def test_a_crowd_costs_few_comparisons(stream, tmp_path, monkeypatch, compared, 
     """The 200 duplicates, or look-alikes, are 19,900 pairs. A few pairs of the other clips are proposed by chance."""
     monkeypatch.setattr(pooling, "PROPOSALS", 20)
     monkeypatch.setattr(pooling, "SAMPLE_CLIPS", 200)
+    monkeypatch.setattr(near_duplicates, "MAX_LINKS", 1)
     source = footage(stream, 2)
     frames = {f"clip-{number}": sharing(stream, source, similarity * (number < 200)) for number in range(1000)}
     (found,) = links_of(stored(tmp_path, clip_table(list(frames)), frames, 2), 1)
-    assert len(found) == n_links
+    assert (found["node"] != found["root"]).sum() == n_links
     assert 0 < len(compared) <= most_compared
 
 
@@ -147,7 +179,8 @@ def test_edits_join_a_crowd_of_exact_copies(stream, tmp_path, monkeypatch):
     similarities = [1.0] * 20 + [0.55] * 20 + [0.0] * 200  # the edits reach the copies, but not each other
     frames = {f"clip-{number}": sharing(stream, source, similarity) for number, similarity in enumerate(similarities)}
     (found,) = links_of(stored(tmp_path, clip_table(list(frames)), frames, 1), 1)
-    assert list(found["node"]) == list(range(1, 40))
+    assert list(found["node"]) == list(range(40))
+    assert set(found["root"]) == {0}
 
 
 def test_a_watermark_on_every_clip_proposes_few_pairs(stream, tmp_path, compared):

@@ -21,6 +21,7 @@ from ..._base.logs import LOGGER
 from .audit_prompts import prompts_of_corpus
 from .caption_ranks import MOST_DUPLICATES, counts_as_training, counts_of, most_by_caption
 from .captions import caption_groups, normalise_caption
+from .near_duplicates import MAX_LINKS, count_duplicates
 
 SPLITS = ("member", "heldout", "image")
 AVAILABLE = {"ok": "available", "recovered": "available", "missing": "gone", "gone": "gone"}
@@ -53,10 +54,12 @@ def static_signals(clips: pd.DataFrame, clusters: pd.DataFrame, caption_similari
         kind = "str" if name == "caption" else "Int64"
         table[name] = groups[name].astype(kind).set_axis(table.index[said]).reindex(table.index)
     table["caption"] = table["caption"].fillna("")
-    found = clusters.set_index("clip_id").loc[table["target"]].reset_index(drop=True)
+    by_clip = clusters.set_index("clip_id").reindex(clips["clip_id"])
+    n_links = by_clip.pop("n_links") if "n_links" in by_clip else MAX_LINKS
+    found = by_clip.loc[table["target"]].reset_index(drop=True)
     states = clips.set_index("clip_id")["status"].map(AVAILABLE).fillna("unknown")
     table["availability"] = states.loc[table["target"]].to_numpy()
-    duplicates = clusters.set_index("clip_id")["n_near_duplicate_clips"].reindex(clips["clip_id"]).to_numpy(dtype=float)
+    duplicates = count_duplicates(np.asarray(n_links), by_clip["n_near_duplicate_clips"].to_numpy(dtype=float))
     found[MOST_DUPLICATES] = counts_of(table["prompt"], most_by_caption(clips["caption"], duplicates))
     return rank_prompts(pd.concat([table.reset_index(drop=True), found], axis=1).astype({"copies": "Int64"}), STATIC)
 

@@ -17,16 +17,20 @@ if TYPE_CHECKING:
     import faiss
 
 EDGES = 2**14  # pairs of frames whose stored descriptors are compared at once
+MAX_LINKS = 100
+"""The direct links of a clip are counted up to here, so that a large cluster does not cost the square of its size."""
 
 
-class Forest:
-    """Disjoint sets of the numbers below a size. Unlike SciPy's DisjointSet, it looks up arrays."""
+class LinkGraph:
+    """The clusters of the clips 0 to size - 1, and each clip's number of direct links, `n_links`, up to MAX_LINKS."""
 
     def __init__(self, size: int) -> None:
         self._parents = np.arange(size)
+        self._partners = np.zeros((size, MAX_LINKS), np.int32)  # counted from 1, since untouched zeros take no memory
+        self.n_links = np.zeros(size, np.int64)
 
     def roots(self, members: np.ndarray) -> np.ndarray:
-        """The smallest number of each member's set."""
+        """The smallest number in each member's cluster."""
         found = self._parents[members]
         while ((above := self._parents[found]) != found).any():
             self._parents[found] = self._parents[above]
@@ -34,10 +38,37 @@ class Forest:
         self._parents[members] = found
         return found
 
-    def join(self, members: np.ndarray) -> None:
-        """Unite the sets of some members."""
-        roots = self.roots(members)
+    def would_change(self, clips: np.ndarray, others: np.ndarray) -> np.ndarray:
+        """Whether a link between each pair may change a cluster or a count. The arguments are broadcast."""
+        is_counted = np.minimum(self.n_links[clips], self.n_links[others]) < MAX_LINKS
+        return (clips != others) & (is_counted | (self.roots(clips) != self.roots(others)))
+
+    def are_linked(self, clips: np.ndarray, others: np.ndarray) -> np.ndarray:
+        """Whether a link between each pair has been counted, for either clip. The arguments are broadcast."""
+        return ((self._partners[clips] == others[:, None] + 1) | (self._partners[others] == clips[:, None] + 1)).any(axis=1)
+
+    def link(self, clip: int, others: np.ndarray) -> None:
+        """Record that a clip is a near-duplicate of some others. A repeated link counts once."""
+        roots = self.roots(np.append(others, clip))
         self._parents[roots] = roots.min()
+
+        new = np.unique(others[~self.are_linked(np.array([clip]), others)])
+        counted = new[: MAX_LINKS - self.n_links[clip]]
+        self._partners[clip, self.n_links[clip] + np.arange(len(counted))] = counted + 1
+        self.n_links[clip] += len(counted)
+        counting = new[self.n_links[new] < MAX_LINKS]
+        self._partners[counting, self.n_links[counting]] = clip + 1
+        self.n_links[counting] += 1
+
+
+def count_duplicates(n_links: np.ndarray, n_others: np.ndarray) -> np.ndarray:
+    """The near-duplicates of each clip itself, without the look-alikes that only a chain leads to.
+
+    Args:
+        n_links: its direct links. From MAX_LINKS on, its whole cluster counts.
+        n_others: the other videos in its cluster. They bound the count, because links may lead to windows of one video.
+    """
+    return np.where(n_links < MAX_LINKS, np.minimum(n_links, n_others), n_others)
 
 
 def near_duplicate_clusters(
@@ -75,6 +106,7 @@ def near_duplicate_clusters(
         - clip_id.
         - cluster: smallest clip id of its component; its own id if it is not in the graph.
         - n_near_duplicate_clips: other videos in its component; missing if it is not in the graph.
+        - n_links: clips that it is connected to directly, up to MAX_LINKS.
         - cluster_reason: why it is not in the graph; '' if it is.
 
     Raises:
@@ -85,15 +117,15 @@ def near_duplicate_clusters(
     reasons = why_left_out(clips, min_information)
     nodes = np.sort(clips.loc[reasons == "", "clip_id"].to_numpy(dtype=object))
     owners = pd.Index(nodes).get_indexer(np.asarray(rows, dtype=object))
-    forest, seen = Forest(len(nodes)), 0
+    graph, seen = LinkGraph(len(nodes)), 0
     for vectors in blocks:
         for first in range(0, len(vectors), batch):
             part = vectors[first : first + batch]
-            _connect(index, part, owners[seen : seen + len(part)], owners, ids, stored, similarity, forest)
+            _connect(index, part, owners[seen : seen + len(part)], owners, ids, stored, similarity, graph)
             seen += len(part)
     if seen != len(rows):
         raise VidmemError(f"{len(rows)} frames as in the index", seen, "near_duplicate_clusters", "build it again")
-    return _cluster_table(clips, reasons, nodes, forest.roots(np.arange(len(nodes))))
+    return _cluster_table(clips, reasons, nodes, graph)
 
 
 def why_left_out(clips: pd.DataFrame, min_information: float) -> pd.Series:
@@ -109,15 +141,15 @@ def why_left_out(clips: pd.DataFrame, min_information: float) -> pd.Series:
 
 def _connect(
     index: faiss.Index, vectors: np.ndarray, queries: np.ndarray, owners: np.ndarray, ids: np.ndarray,
-    stored: Callable[[np.ndarray], np.ndarray], similarity: float, forest: Forest,
+    stored: Callable[[np.ndarray], np.ndarray], similarity: float, graph: LinkGraph,
 ) -> None:  # fmt: skip
-    """Join the clips that the frames of a batch connect. Clips that are connected already are not compared again.
+    """Link the clips that the frames of a batch connect.
 
     Args:
         vectors: descriptors of the frames of the batch, [n, d].
         queries: node of every frame of the batch, [n]; -1 for a clip that is not in the graph.
         owners: node of every frame in the index; -1 for a clip that is not in the graph.
-        forest: the clusters of the nodes so far.
+        graph: the links of the nodes so far.
     """
     mine = queries >= 0
     if not mine.any():
@@ -134,15 +166,19 @@ def _connect(
     steps = -(-len(hits) // EDGES)
     for step in range(steps):  # each takes hits of all frames, so that the first connects most of a large cluster
         frames, found = asked[step::steps], hits[step::steps]
-        pairs = np.stack([queries[frames], owners[np.searchsorted(ids, found)]], axis=1)
-        apart = (pairs[:, 1] >= 0) & (forest.roots(pairs[:, 0]) != forest.roots(pairs[:, 1]))
-        if apart.any():
-            scores = np.einsum("nd,nd->n", vectors[frames[apart]].astype(np.float32), stored(found[apart]).astype(np.float32))
-            for pair in np.unique(pairs[apart][scores >= np.float32(similarity)], axis=0):
-                forest.join(pair)
+        clips, others = queries[frames], owners[np.searchsorted(ids, found)]
+        due = np.flatnonzero((others >= 0) & graph.would_change(clips, others))
+        due = due[~graph.are_linked(clips[due], others[due])]
+        if len(due):
+            scores = np.einsum("nd,nd->n", vectors[frames[due]].astype(np.float32), stored(found[due]).astype(np.float32))
+            confirmed = due[scores >= np.float32(similarity)]
+            clips, others = clips[confirmed], others[confirmed]
+            for clip in np.unique(clips):
+                graph.link(clip, others[clips == clip])
 
 
-def _cluster_table(clips: pd.DataFrame, reasons: pd.Series, nodes: np.ndarray, labels: np.ndarray) -> pd.DataFrame:
+def _cluster_table(clips: pd.DataFrame, reasons: pd.Series, nodes: np.ndarray, graph: LinkGraph) -> pd.DataFrame:
+    labels = graph.roots(np.arange(len(nodes)))
     place = pd.Index(nodes).get_indexer(clips["clip_id"].to_numpy(dtype=object))
     inside = place >= 0
     table = pd.DataFrame({"clip_id": clips["clip_id"].to_numpy(), "cluster": clips["clip_id"].to_numpy(dtype=object)})
@@ -151,4 +187,8 @@ def _cluster_table(clips: pd.DataFrame, reasons: pd.Series, nodes: np.ndarray, l
     sizes = np.bincount(videos["label"].to_numpy(dtype=np.int64), minlength=len(nodes))
     others = np.full(len(clips), np.nan)
     others[inside] = sizes[labels[place[inside]]] - 1
-    return table.assign(n_near_duplicate_clips=pd.array(others, dtype="Int64"), cluster_reason=reasons.to_numpy())
+    return table.assign(
+        n_near_duplicate_clips=pd.array(others, dtype="Int64"),
+        cluster_reason=reasons.to_numpy(),
+        n_links=np.append(graph.n_links, 0)[place],
+    )

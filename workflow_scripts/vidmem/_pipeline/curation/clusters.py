@@ -13,7 +13,7 @@ from ..._base.logs import LOGGER
 from ..._base.store import load_table
 from ..._base.table_parts import StoredParts
 from ..._models.prompts.caption_ranks import most_by_caption
-from ..._models.prompts.near_duplicates import why_left_out
+from ..._models.prompts.near_duplicates import MAX_LINKS, count_duplicates, why_left_out
 from ..._search.faiss_index import shards_and_rows
 
 CHAINED_FRACTION = 0.05
@@ -21,7 +21,7 @@ CHAINED_FRACTION = 0.05
 
 
 class Clusters:
-    """The connected components of a corpus, in 24 bytes a clip and one name for each cluster of several clips.
+    """The connected components of a corpus, in 28 bytes a clip and one name for each cluster of several clips.
 
     Args:
         shards: files of the clip tables.
@@ -33,7 +33,12 @@ class Clusters:
         self._starts = np.cumsum([0, *(StoredParts(path).n_rows for path in shards)])
         n_clips = int(self._starts[-1])
         self._labels = np.arange(n_clips)
+        self._n_links = np.zeros(n_clips, np.int32)
         for table in links:
+            if "n_links" in table:
+                self._n_links[self._places_of(table["node"])] += table["n_links"].to_numpy()
+            else:  # release 0.6 stored only the clusters
+                self._n_links[:] = MAX_LINKS
             self._join(self._labels_of(table["node"]), self._labels_of(table["root"]))
         self._names = np.full(n_clips, "", object)
         self._n_videos = np.zeros(n_clips, np.int64)
@@ -62,14 +67,17 @@ class Clusters:
     def duplicates_by_caption(self) -> pd.Series:
         """The near-duplicates of each caption's most duplicated video, if it has any; see most_by_caption."""
         parts = []
-        for path, labels in zip(self._shards, np.split(self._labels, self._starts[1:-1]), strict=True):
-            others = self._n_videos[labels] - 1
+        for path, start, stop in zip(self._shards, self._starts[:-1], self._starts[1:], strict=True):
+            others = count_duplicates(self._n_links[start:stop], self._n_videos[self._labels[start:stop]] - 1)
             parts.append(most_by_caption(load_table(path, ["caption"])["caption"][others > 0], others[others > 0]))
         return pd.concat(parts).groupby(level=0).max()
 
-    def _labels_of(self, nodes: pd.Series) -> np.ndarray:
+    def _places_of(self, nodes: pd.Series) -> np.ndarray:
         shards, rows = shards_and_rows(nodes.to_numpy())
-        return self._labels[self._starts[shards] + rows]
+        return self._starts[shards] + rows
+
+    def _labels_of(self, nodes: pd.Series) -> np.ndarray:
+        return self._labels[self._places_of(nodes)]
 
     def _join(self, first: np.ndarray, second: np.ndarray) -> None:
         from scipy.sparse import coo_matrix

@@ -1,7 +1,6 @@
 """Links between the near-duplicates of two blocks: pooled descriptors propose pairs, and keyframes confirm them.
 
-A pair whose clips are connected already is skipped. So a cluster of n clips costs about n comparisons of keyframes,
-and fewer than n links.
+A pair is skipped if its link would change nothing. So a cluster of n clips costs about n x MAX_LINKS comparisons of keyframes.
 """
 
 from __future__ import annotations
@@ -13,7 +12,7 @@ import numpy as np
 import pandas as pd
 
 from ..._base.logs import LOGGER, Progress
-from ..._models.prompts.near_duplicates import Forest
+from ..._models.prompts.near_duplicates import LinkGraph
 from ..._search.references import ReferenceShards
 from .pooling import BATCH, Block, load_keyframes
 
@@ -31,11 +30,11 @@ def link_blocks(references: ReferenceShards, first: Block, second: Block, simila
         similarity: least inner product of two keyframes of near-duplicates.
 
     Returns:
-        Columns node and root: a clip, and the first clip that it is connected to; see Block. A clip has at most one row.
+        A row for each linked clip: its node, as in Block; root, the first node of its cluster; and n_links, as in LinkGraph.
     """
     nodes, clips = np.unique(np.r_[first.segments["node"], second.segments["node"]], return_inverse=True)
     first_clips, second_clips = np.split(clips, [len(first.segments)])
-    forest = Forest(len(nodes))
+    graph = LinkGraph(len(nodes))
     progress = Progress("link", len(first.segments), "segment")
     n_compared = 0
     for held in _held_parts(first):
@@ -46,16 +45,16 @@ def link_blocks(references: ReferenceShards, first: Block, second: Block, simila
             keyframes = load_keyframes(references, second.segments[streamed], np.float32)
             for row, proposed in _proposals(first, held, second, streamed):
                 clip = first_clips[row : row + 1]
-                for batch in _unconnected(forest, clip, proposed, second_clips):
+                for batch in _due_batches(graph, clip, proposed, second_clips):
                     scores = _best_scores(held_keyframes[row - held.start], [keyframes[place] for place in batch - start])
                     n_compared += len(batch)
                     if len(confirmed := batch[scores >= np.float32(similarity)]):
-                        forest.join(np.concatenate([clip, second_clips[confirmed]]))
+                        graph.link(clip[0], second_clips[confirmed])
             keyframes.clear()  # before the next ones are loaded
         held_keyframes.clear()
-    roots = nodes[forest.roots(np.arange(len(nodes)))]
-    links = pd.DataFrame({"node": nodes, "root": roots})[nodes != roots]
-    LOGGER.info("%d pairs were compared by their keyframes, and gave %d links", n_compared, len(links))
+    roots = nodes[graph.roots(np.arange(len(nodes)))]
+    links = pd.DataFrame({"node": nodes, "root": roots, "n_links": graph.n_links})[graph.n_links > 0]
+    LOGGER.info("%d pairs were compared by their keyframes, and linked %d clips", n_compared, len(links))
     return links
 
 
@@ -80,10 +79,10 @@ def _proposals(first: Block, held: slice, second: Block, streamed: slice) -> Ite
             yield row, proposed[proposed > row] if first is second else proposed
 
 
-def _unconnected(forest: Forest, clip: np.ndarray, proposed: np.ndarray, clip_of: np.ndarray) -> Iterator[np.ndarray]:
-    """Batches of the proposed segments whose clips are not connected to `clip`, int [1], when the batch is asked for."""
+def _due_batches(graph: LinkGraph, clip: np.ndarray, proposed: np.ndarray, clip_of: np.ndarray) -> Iterator[np.ndarray]:
+    """Batches of the proposed segments whose link to `clip`, int [1], still matters when the batch is asked for."""
     while len(proposed):
-        proposed = proposed[forest.roots(clip_of[proposed]) != forest.roots(clip)]
+        proposed = proposed[graph.would_change(clip, clip_of[proposed])]
         if len(proposed):
             yield proposed[:CONFIRMED_AT_ONCE]
         proposed = proposed[CONFIRMED_AT_ONCE:]
