@@ -167,8 +167,9 @@ def scan(
         if "axes" in stated and is_array(value):
             keys_of = whole_array
         sides[name] = keys_of(value, Path(owner.name, name)) | stated
-        if sides[name].get("include") == APART["include"]:  # items in memory are stored with a further axis
-            sides[name].pop("axes", None)
+        is_apart = sides[name].get("include") == APART["include"]  # items in memory are stored with a further axis
+        if is_apart and sides[name].pop("axes", None):
+            print(f"axes= does not apply to {name}, whose items were given one by one. Give one array.", file=sys.stderr)
     if first_frames is not None:
         sides["generated"]["first_frames"] = os.path.abspath(checked_folder(first_frames))
     audit = _audit(Path(owner.name), sides, fps, descriptors, content_threshold, motion_threshold, further=keys)

@@ -58,6 +58,10 @@ class Listed(NamedTuple):
     continuity: int = NONE
     mark: str = ""
 
+    def item_name(self, number: int) -> str:
+        """The name of an item; see `place`."""
+        return f"{self.name}#{number}" if number >= 0 and self.batch.items > 1 else self.name
+
     def place(self, number: int, rate: float = 0) -> Place:
         """Where an item lies; -1 stands for all as one video. The rate is in Hz, and 0 for an image."""
         where = {"member": parse_part(self.file.part)[-1], "layout": self.batch.layout}
@@ -305,9 +309,8 @@ class ArrayFiles:
         caption = caption._replace(noticed="; ".join(filter(None, (caption.noticed, "" if rate else one.values.noticed))))
         prompts = prompts_in(one.file, batch.items) if self._source["captions"] == "sidecar" and not how else []
         for number in [-1] if how else range(batch.items):
-            name = one.name + f"#{number}" * (not how and batch.items > 1)
             own = caption._replace(text=prompts[number]) if prompts else caption
-            yield make(name, one.place(number, rate), own, *marks, split=one.role.split)
+            yield make(one.item_name(number), one.place(number, rate), own, *marks, split=one.role.split)
 
 
 def _is_other_data(survey: Mapping[str, Any]) -> bool:

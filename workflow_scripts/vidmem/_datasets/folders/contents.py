@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from functools import lru_cache
 from pathlib import Path
 from typing import Any
@@ -100,10 +100,6 @@ def _frames(place: Place, look: Look, rate: float, last: int, skipped: list[int]
     def file(number: int) -> File:
         return read_member(path, names[number]) if member else Path(names[number])
 
-    def frame(number: int) -> tuple[np.ndarray, list[str]]:
-        still = read_image(file(number), look)
-        return still.frames[0], [still.reason] if still.reason else []
-
     def start(number: int) -> bytes:
         try:
             with open_content(file(number)) as content:
@@ -112,25 +108,30 @@ def _frames(place: Place, look: Look, rate: float, last: int, skipped: list[int]
             raise_if_machine_fault(error)
             return b""
 
-    def mark() -> bytes:
-        return digest_of([str(len(names)).encode(), *map(start, spread(range(len(names)), MARKED))])
-
-    return Reel([1 / rate] * len(names), frame, mark, [f"numbered frames: read as a video of {rate:g} Hz"])
+    return _of_images(len(names), rate, look, file, start, f"numbered frames: read as a video of {rate:g} Hz")
 
 
 def _of_cells(path: Path, look: Look, rate: float, column: str, first: int, count: int) -> Reel:
     def content(number: int) -> bytes:
         return cell_bytes(path, first + number, [column])
 
+    content(0)  # a table without the images gets that reason, and not one of damaged frames
+    return _of_images(count, rate, look, content, content)
+
+
+def _of_images(
+    count: int, rate: float, look: Look, content: Callable[[int], File], marked: Callable[[int], bytes], *notes: str
+) -> Reel:
+    """A video of encoded images. `marked` gives the bytes of an image that enter the fingerprint."""
+
     def frame(number: int) -> tuple[np.ndarray, list[str]]:
         still = read_image(content(number), look)
         return still.frames[0], [still.reason] if still.reason else []
 
     def mark() -> bytes:
-        return digest_of([str(count).encode(), *map(content, spread(range(count), MARKED))])
+        return digest_of([str(count).encode(), *map(marked, spread(range(count), MARKED))])
 
-    content(0)  # a table without the images gets that reason, and not one of damaged frames
-    return Reel([1 / rate] * count, frame, mark)
+    return Reel([1 / rate] * count, frame, mark, [*notes])
 
 
 def _of_array(
@@ -164,6 +165,18 @@ def glimpses(place: Place, times: tuple[float, ...] = (0.0,), look: Look = USUAL
 def first_frame(place: Place) -> np.ndarray | None:
     """The first of `glimpses`, or None."""
     return next(iter(glimpses(place)), None)
+
+
+def all_frames(place: Place) -> Iterator[np.ndarray | None]:
+    """An image, or every frame of a reel, as uint8 [H, W, 3]; None for what cannot be read."""
+    if names_image(place):
+        yield first_frame(place)
+        return
+    try:
+        video = content_at(place)
+        yield from (video.frame(number)[0] for number in range(len(video.seconds))) if isinstance(video, Reel) else [None]
+    except ClipError:
+        yield None
 
 
 def thumbnails(place: Place, moments: Sequence[float] = (0.0,)) -> list[np.ndarray]:

@@ -45,7 +45,7 @@ from .folder_segments import FolderSegments
 from .lerobot import UNKNOWN_EPISODES, Episodes
 from .logged_samples import LoggedSamples
 from .media_tables import MediaTables
-from .repeated_videos import videos_once
+from .second_forms import counted_once
 from .sequences import (
     FEWEST,
     KEPT_APART,
@@ -58,7 +58,6 @@ from .sequences import (
     rate_of,
     taken_apart,
 )
-from .stored_twice import StoredTwice
 from .tiff_pages import page_items, stacks_among
 from .tree import ARRAYS, Tree, is_archive
 from .unread_files import has_latent_columns, is_dump, may_hold_footage, was_named, why_unknown, why_unread
@@ -166,9 +165,7 @@ class Folder:
 
     def items(self) -> Iterator[Item]:
         """Yield an item for every image and video, and one with a problem for every other file but those of captions."""
-        repeats = StoredTwice(self.source, self.tree, self._footage, self._arrays.read_batches(), self._roles.of_trainer)
-        items = repeats.once(self._stored_items())
-        yield from videos_once([*items], self.tree) if self._of_samples else items
+        yield from counted_once([*self._stored_items()], self.source, self.tree, self._roles, self._arrays.read_batches())
 
     def _stored_items(self) -> Iterator[Item]:
         joined = {path for frames in self.videos.values() for path in frames.paths}

@@ -1,4 +1,4 @@
-"""Count a sample once that was saved in several forms: as a video file, and as another one, as frames or in an array.
+"""Find the samples that were saved in several forms: as a video file, and as another one, as frames or in an array.
 
 Names only propose a pair, and the pixels decide. Standard library only, unless videos have several forms.
 """
@@ -9,19 +9,15 @@ import posixpath
 import re
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
 from itertools import chain, combinations
 
 from ..items.guesses import Guesses
 from ..items.item import VIDEO_SUFFIXES, Item, names_image
 from ..items.places import ARRAY, FRAMES, MEMBER, array_name, files_of, parse_part
-from ..roles.reasons import STORED_TWICE
 from ..trainers.name_parts import ARRAY_SUFFIX, only_says_samples, without_suffix, words_of
 from ..trainers.sample_names import read_paths
 from .tree import Tree
 
-REPEATED_VIDEOS = "repeated_videos"
-"""Mark of a second form in Item.read_as."""
 MAX_TRIES = 4
 """Originals that a video is compared with in full."""
 _FORM = re.compile(r"(mp4|gif|webm|frame|png|jpg)s?", re.IGNORECASE)
@@ -31,31 +27,24 @@ LESS_WANTED = (".gif", FRAMES, ARRAY)
 """Forms that give way to a video file, which has its frame rate and all its colours."""
 
 
-def videos_once(items: Sequence[Item], tree: Tree) -> list[Item]:
-    """The items of a folder of samples, with a problem on each second form. The first form inherits its prompt."""
+def repeated_videos(items: Sequence[Item], tree: Tree) -> dict[str, str]:
+    """The name of each second form of a video -> the name of its original."""
     forms = defaultdict[str, list[Item]](list)
     for item in items:
         kind = parse_part(item.place.part)[0]
         if kind in ("", MEMBER, FRAMES, ARRAY) and not item.problem:
             ending = posixpath.splitext(item.name)[1].lower()
-            if (ending in VIDEO_SUFFIXES or (kind and not names_image(item.place))) and not tree.included(
-                array_name(item.name)
-            ):
+            is_video = ending in VIDEO_SUFFIXES or (kind and not names_image(item.place))
+            if is_video and not tree.included(array_name(item.name)):
                 forms[kind if kind in LESS_WANTED else SOUND * item.name.endswith(SOUND + ending) + ending].append(item)
-    order = [
-        *sorted(forms.keys() - LESS_WANTED, key=lambda form: (form != ".mp4", form)),
-        *(form for form in LESS_WANTED if form in forms),
-    ]
-    changed: dict[str, Item] = {}
+    order = sorted(forms.keys() - LESS_WANTED, key=lambda form: (form != ".mp4", form))
+    order += [form for form in LESS_WANTED if form in forms]
+    originals: dict[str, str] = {}
     with Guesses("videos", tree.root) as guesses:
         for pair in combinations(order, 2):
-            kept = ([item for item in forms[form] if not changed.get(item.name, item).problem] for form in pair)
-            for original, repeat in _pairs(next(kept), next(kept), guesses):
-                problem = f"{STORED_TWICE}: 1 item, such as {original.name}"
-                changed[repeat.name] = replace(repeat, problem=problem, read_as=(REPEATED_VIDEOS,))
-                if repeat.caption and not original.caption:
-                    changed[original.name] = replace(original, caption=repeat.caption)
-    return [changed.get(item.name, item) for item in items]
+            preferred, others = ([item for item in forms[form] if item.name not in originals] for form in pair)
+            originals |= {repeat.name: original.name for original, repeat in _pairs(preferred, others, guesses)}
+    return originals
 
 
 def _pairs(originals: Sequence[Item], others: Sequence[Item], guesses: Guesses) -> list[tuple[Item, Item]]:

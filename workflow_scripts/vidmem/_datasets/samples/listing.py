@@ -21,7 +21,7 @@ from ..._base.lists.list_cells import LEFT_OUT, not_negative, whole_number
 from ..._base.lists.list_faults import Faults, each_made
 from ...errors import VidmemError
 from ..folders.array_files import ARRAY_FORMATS
-from ..folders.repeated_videos import REPEATED_VIDEOS
+from ..folders.second_forms import REPEATED_VIDEOS
 from ..folders.tiff_pages import as_pages
 from ..folders.tree import is_hidden, is_packed, matcher
 from ..items.item import IMAGE_SUFFIXES, UNREAD, VIDEO_SUFFIXES, Item, file_state, parse_place, readable
