@@ -13,6 +13,7 @@ include: "rules/library.smk"
 from vidmem._workflow.hooks.lifecycle import Hooks
 from vidmem._workflow.run.context import read_run
 from vidmem._workflow.run.targets import default_paper_files, figure_files, outlived_figures, paper_files, table_files
+from vidmem._workflow.run.user_files import existing
 from vidmem._workflow.snakemake_internals.invocation import Invocation
 
 # A configuration on the command line replaces this one. Snakemake's own option for that does not reach the jobs on a cluster,
@@ -72,7 +73,7 @@ rule all:
         collect("results/{run}/clips/{model}.csv", run=audit.run, model=audit.models),
         collect("results/{run}/clips/{model}-{rank}.mp4", run=audit.run, model=audit.models, rank=CLIP_RANKS),
         audit.indexes,
-        of_whole("content.txt"),
+        of_whole("content.txt") or existing([f"{audit.root}/content.txt"]),
         CHECKPOINT_TABLE,
         f"{audit.root}/verdict.json",
         f"{audit.root}/report.html",

@@ -1,12 +1,14 @@
 """What the command costs for a handful of files, as a ratio of CPU time to a process that calls `vidmem.scan`.
 
-    python benchmarks/small_audit.py SET WORK
+    python benchmarks/small_audit.py SET WORK [--beside OTHER_CLONE]
 
 SET has the folders training/ and generated/. The scan and the first audit each start with an empty feature cache.
+With --beside, the command is compared with that of another clone instead, in turns. The last sample is added later.
 Times include all processes. The weights must have been downloaded by an earlier run.
 """
 
 import argparse
+import compileall
 import os
 import resource
 import shutil
@@ -25,16 +27,16 @@ IDLE_S = 20
 AUDIT = ("-m", "vidmem", "audit", "--training", "training", "--generated", "generated")
 
 
-def environment(work: Path) -> dict[str, str]:
-    """Variables with which Python runs the library of this clone, and keeps its feature cache in a working folder."""
-    return os.environ | {"PYTHONPATH": str(CLONE / "workflow_scripts"), "VIDMEM_CACHE": str(work / "cache")}
+def environment(work: Path, clone: Path = CLONE) -> dict[str, str]:
+    """Variables with which Python runs the library of a clone, and keeps its feature cache in a working folder."""
+    return os.environ | {"PYTHONPATH": str(clone / "workflow_scripts"), "VIDMEM_CACHE": str(work / "cache")}
 
 
-def cpu_seconds(words: Sequence[str], work: Path) -> float:
+def cpu_seconds(words: Sequence[str], work: Path, clone: Path = CLONE) -> float:
     """Run Python with some arguments in a folder. Return the CPU time of all its processes."""
     before = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
     with open(work / "log.txt", "a") as log:
-        subprocess.run([sys.executable, *words], cwd=work, env=environment(work), stdout=log, stderr=log, check=True)
+        subprocess.run([sys.executable, *words], cwd=work, env=environment(work, clone), stdout=log, stderr=log, check=True)
     return sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - before
 
 
@@ -79,11 +81,36 @@ def followed_seconds(work: Path) -> tuple[float, float]:
         process.wait()
 
 
+def first_and_again(work: Path, clone: Path) -> tuple[float, float]:
+    """The CPU seconds of an audit without the last sample, and of the same command once that is there."""
+    last = max((work / "generated").iterdir())
+    aside = last.rename(work / last.name)
+    first = cpu_seconds(AUDIT, work, clone)
+    aside.rename(last)
+    return first, cpu_seconds(AUDIT, work, clone)
+
+
+def compare_clones(folder: Path, work: Path, other: Path, rounds: int) -> None:
+    """Print the ratios of this clone's CPU times to those of another."""
+    for clone in (other, CLONE):  # else the first round would compile the library
+        compileall.compile_dir(clone / "workflow_scripts", quiet=1)
+    for number in range(rounds):
+        theirs = first_and_again(copy_set(folder, work / f"other-{number}"), other)
+        ours = first_and_again(copy_set(folder, work / f"own-{number}"), CLONE)
+        for name, own, baseline in zip(("first audit", "one more sample"), ours, theirs):
+            print(f"{name}: {own / baseline:.2f} ({own:.1f} s against {baseline:.1f} s)", flush=True)
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("set", type=Path)
     parser.add_argument("work", type=Path)
+    parser.add_argument("--beside", type=Path, metavar="OTHER_CLONE")
+    parser.add_argument("--rounds", type=int, default=3, help="of --beside (3)")
     given = parser.parse_args()
+    if given.beside:
+        compare_clones(given.set, given.work.resolve(), given.beside.resolve(), given.rounds)
+        return
 
     scan = cpu_seconds(SCAN, copy_set(given.set, given.work.resolve() / "scan"))
     print(f"scan: {scan:.1f} s", flush=True)

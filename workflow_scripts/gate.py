@@ -2,13 +2,10 @@
 
 from pathlib import Path
 
-import pandas as pd
-
 from vidmem._base.logs import save_status, start_logging
 from vidmem._base.store import save_csv, save_text
-from vidmem._report.gate.comparison import compare_verdicts
-from vidmem._report.gate.limits import check_complete, check_limits
-from vidmem._report.gate.rows import COLUMNS, gate_text
+from vidmem._report.gate.rows import gate_text
+from vidmem._report.gate.table import gate_table
 from vidmem._report.verdict_file import read_verdict
 
 
@@ -19,10 +16,7 @@ def gate(verdict: Path, against: str, section: dict, level: float, destination: 
         path.unlink(missing_ok=True)
     now = read_verdict(verdict, "verdict")
     before = read_verdict(against, "against") if against else None
-    rows = [*check_complete(now, before), *check_limits(now, section["limits"])]
-    if before:
-        rows += compare_verdicts(now, before, section, level)
-    table = pd.DataFrame(rows, columns=COLUMNS)
+    table = gate_table(now, before, section, level)
     save_csv(table_file, table)
     save_text(page, gate_text(table, now["models"]) + "\n")
     return bool(len(table)) and bool(table["passes"].all())

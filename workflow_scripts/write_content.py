@@ -12,7 +12,7 @@ if "snakemake" in globals():
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
     settings = snakemake.params.settings
     with scans_of(snakemake):
-        lines, matches, models = content_answer(ContentResults(f"results/{settings['run']}", snakemake.input, settings))
+        lines, matches, answers = content_answer(ContentResults(f"results/{settings['run']}", snakemake.input, settings))
     save_csv(snakemake.output.table, matches)
-    save_json(snakemake.output.answers, {"models": models})
+    save_json(snakemake.output.answers, answers)
     save_text(snakemake.output.text, "\n".join(lines) + "\n")

@@ -6,6 +6,16 @@ required: [format, run, summary, answer, models, not_done, provenance]
 properties:
   format: {const: 2, description: Number of this layout; docs/reference/formats.md.}
   run: {type: string}
+  outcome:
+    description: The answers in the words of the terminal. Verdicts up to 0.6.0 lack it.
+    type: object
+    required: [answer, models]
+    properties:
+      answer: {enum: [memorized, inconclusive, no evidence], description: The first of these that holds for any model.}
+      models:
+        description: For each model its answer, that on each kind, and its samples as n_compared, n_memorized and n_copies.
+        type: object
+        additionalProperties: {type: object, required: [answer, content, n_compared, n_memorized, n_copies]}
   summary:
     description: >-
       The answer as printed at the end of a run. Only a line with a path or a command has over 80 characters. Labels are untrusted.
@@ -468,7 +478,7 @@ $defs:
         type: object
         additionalProperties: false
         required: [found, n]
-        properties: {found: {type: integer, minimum: 0}, n: {type: integer, minimum: 0}}
+        properties: {found: {type: integer, minimum: 0}, n: {type: integer, minimum: 0}, text: {type: string}}
       rests_on:
         description: The rate that the answer rests on, which is `count` of `n`, beside its baseline.
         $ref: "#/$defs/rate"
@@ -598,6 +608,7 @@ $defs:
           training: {type: string}
           training_file: {type: string, description: Its file. The text is untrusted.}
           replayed: {type: array, items: {type: string}}
+      n_copies: {type: integer, minimum: 0, description: "For motion: the verified copies that also match their source by it."}
       per_sample:
         description: >-
           Rate of flagged samples, excluding templates, with an interval clustered by prompt. `baseline` is the held-out
@@ -684,7 +695,9 @@ $defs:
             prompt: {type: string}
             caption: {type: string}
             copies: {type: integer}
-            memorised: {type: boolean, description: Whether the pair is flagged. The key `memorized` above has the stricter count.}
+            flagged: {type: boolean, description: As in tables/matches.csv.}
+            memorized: {type: boolean, description: As in tables/matches.csv.}
+            memorised: {type: boolean, description: "The released name of `flagged`, and not of `memorized`."}
             verified: {type: boolean, description: Whether its pixels show it to be a copy. Such pairs come first.}
             shared: {type: integer, description: Training items with the template that explains the match.}
             scene: {type: boolean, description: "Whether the pixels show the same scene, and no copy."}
@@ -694,9 +707,8 @@ $defs:
             preset: {type: string}
             search: {type: string}
             view:
-              enum: ["", mirrored, cropped]
-              description: >-
-                The view that matched: mirrored, or cropped to the centre of the training video. '' for the original view.
+              type: string
+              description: The view that matched, such as mirrored, as in tables/matches.csv. '' for the original view.
             generated_box:
               $ref: "#/$defs/box"
               description: "Matching region of the generated frame; only regions have this key and the following ones."

@@ -29,6 +29,11 @@ class VidmemError(ValueError):
         super().__init__("\n".join(lines))
         self.expected, self.got, self.where, self.hint = expected, got, where, hint
 
+    def __reduce__(self) -> tuple:
+        """Let the error leave a process of a pool. What was found may be any object, so only its text goes along."""
+        got = self.got if isinstance(self.got, int | float | None) else str(self.got)
+        return type(self), (self.expected, got, self.where, self.hint), vars(self) | {"got": got}
+
 
 class ClipError(Exception):
     """One clip, image or prompt cannot be used. Its row in the table gets a status, and the job goes on with the others.
@@ -43,6 +48,9 @@ class ClipError(Exception):
             raise VidmemError(f"a failing status of {STATUSES}", status, "ClipError")
         super().__init__(f"{status}: {reason}")
         self.status, self.reason = status, reason
+
+    def __reduce__(self) -> tuple:
+        return type(self), (self.status, self.reason), vars(self)
 
 
 FORCED = " --force -- "

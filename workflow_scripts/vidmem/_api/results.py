@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 import html
 import json
+import warnings
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from pathlib import Path
@@ -18,11 +19,13 @@ from .._base.store import CheckedArray, load_csv, load_tables
 from .._datasets.recording import Recording
 from .._report.checkpoints import checkpoints_table
 from .._report.match_rows import COLUMNS, NUMBERS, TEXTS
+from .._report.outcome import overall_answer
 from .._report.phrases import match_sentence
 from .._report.verdict_file import read_verdict
 from .._verify.grades import SCENE
 from .._weights.pinned import weights_in
 from .._workflow.followed_files import WORKING_FOLDER
+from .._workflow.outdated_verdict import OUTDATED
 from ..errors import ClipError, VidmemError
 
 PAIRS, HEIGHT = 8, 160
@@ -103,14 +106,20 @@ class Result:
     owner: object = None
 
     @property
+    def answer(self) -> str:
+        """'memorized', 'inconclusive' or 'no evidence': the first that holds for any model, by content, motion or regions."""
+        return overall_answer(self.verdict["models"].values())
+
+    @property
     def copies(self) -> pd.DataFrame:
         """The rows of `matches` that are verified copies, the strongest first."""
         return strongest_first(self.matches[self.matches["verified"]]).reset_index(drop=True)
 
     @property
     def memorized(self) -> pd.DataFrame:
-        """The rows of `matches` that are memorized, including the verified copies, the strongest first."""
-        return strongest_first(self.matches[self.matches["memorized"]]).reset_index(drop=True)
+        """The rows of `matches` that are memorized by content, including the verified copies, the strongest first."""
+        by_content = self.matches[self.matches["kind"] == "content"]
+        return strongest_first(by_content[by_content["memorized"]]).reset_index(drop=True)
 
     @property
     def checkpoints(self) -> pd.DataFrame:
@@ -167,19 +176,29 @@ def load_results(path: Path | str) -> Result:
     """Open the results of a finished workflow, also those of an earlier version.
 
     Args:
-        path: folder results/<run>.
+        path: folder results/<run>, or a verdict. Away from its folder, a verdict has only its ten strongest matches.
 
     Raises:
-        VidmemError: it has no verdict.
+        VidmemError: it has no verdict, or only one that a later run has contradicted.
     """
-    root = Path(path).resolve()
-    if not (root / "verdict.json").is_file():
+    file = Path(path).resolve()
+    if not file.is_file() and file.name != "verdict.json":
+        file /= "verdict.json"
+    root = file.parent
+    if not file.is_file():
+        if (root / f"{OUTDATED}verdict.json").is_file():
+            raise VidmemError("a current verdict", "one that a later run contradicts", str(path), "run vidmem audit again")
         raise VidmemError("a finished audit", "no verdict.json", str(path), "give results/<run> after its run has ended")
-    verdict, table = read_verdict(root / "verdict.json", "results"), root / "tables/matches.csv"
-    if table.is_file() and any("coverage" in model for model in verdict["models"].values()):
+    verdict, table = read_verdict(file, "results"), root / "tables/matches.csv"
+    if file.name == "verdict.json" and table.is_file() and any("coverage" in model for model in verdict["models"].values()):
         matches = read_matches(table)
     else:
         matches = _worst_matches(verdict)
+        if any(
+            model["content"].get("verified", {}).get("n", 0) > len(model["content"]["worst"])
+            for model in verdict["models"].values()
+        ):
+            warnings.warn(f"{path} has no tables/matches.csv, so the result lacks some of its copies.", stacklevel=2)
     if "training_sources" not in next(iter(verdict["models"].values())):  # releases knew only copies and files
         matches = matches.assign(memorized=matches["verified"], training_source=matches["training_file"])
     return Result(matches, verdict, root)
@@ -204,6 +223,7 @@ def _worst_matches(verdict: dict[str, Any]) -> pd.DataFrame:
         for name, model in verdict["models"].items() for kind in ("content", "motion") for match in model[kind]["worst"]
     ]  # fmt: skip
     table = pd.DataFrame(rows, columns=COLUMNS).astype(dict.fromkeys(NUMBERS, float) | {"flagged": bool, "verified": bool})
+    table["memorized"] = table["memorized"].eq(True) | table["verified"]
     table["tested"] = table["verified"]
     table["more_versions"] = False
     return table.assign(**{name: table[name].astype(object).fillna("") for name in TEXTS})

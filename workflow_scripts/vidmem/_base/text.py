@@ -5,6 +5,7 @@ Names of files and other texts of users are untrusted.
 
 from __future__ import annotations
 
+import math
 import unicodedata
 from typing import TYPE_CHECKING
 
@@ -48,6 +49,16 @@ def percent(share: float) -> str:
     value = 100 * share
     text = f"{value:.0f}" if abs(value) >= 10 else f"{value:.1f}".removesuffix(".0")
     return f"{'0' if text in ('-0', '0') else text} %"
+
+
+def percent_up(bound: float) -> str:
+    """An upper bound in words. It is rounded up, so that it promises no more than is known.
+
+    >>> percent_up(0.4507), percent_up(0.0611)
+    ('46 %', '6.2 %')
+    """
+    steps = 1000 if bound < 0.1 else 100
+    return percent(math.ceil(round(round(bound, 6) * steps, 4)) / steps)  # a verdict has six digits
 
 
 def sentence(reason: str) -> str:

@@ -9,7 +9,8 @@ import os
 import re
 import subprocess
 import sys
-from collections.abc import Mapping, Sequence
+import textwrap
+from collections.abc import Iterator, Mapping, Sequence
 from functools import cache
 
 from .. import __version__
@@ -33,11 +34,11 @@ COMMANDS = {
     "content": "the same by content only, which is faster",
     "compare": "compare one sample with one training video or image",
     "invert": "measure how strongly a model has memorized each of some items, by InvMM",
-    "duplicates": "before training: find duplicates and overlaps in a folder, or leaks between two",
-    "split": "before training: hold data out, without duplicates or leaks",
+    "duplicates": "find duplicates and overlaps in a folder, or leaks between two",
+    "split": "hold data out, without duplicates or leaks",
     "find": "search the training data and the samples of an audit for one file",
     "collection": "dataset inference: test whether a model was trained on a collection",
-    "gate": "fail if a model memorizes more than a released one",
+    "gate": "fail if a model memorizes more than a released one: vidmem gate OLD.json NEW.json",
     "init": "write a commented configuration",
     "preflight": "check that all that an audit needs is there",
     "part": "list the files of the part of a data set that an audit reads",
@@ -50,6 +51,14 @@ COMMANDS = {
     "literature": "report f_mem and the other numbers by which papers measure memorization",
     "hidden": "test whether mitigations remove memorization or only hide it",
 }
+TASKS = {
+    "Find memorization": ("audit", "content", "compare", "invert"),
+    "Ask about a finished audit": ("gate", "find", "collection"),
+    "Clean data before training": ("duplicates", "split"),
+    "Prepare a large audit": ("init", "preflight", "estimate", "part", "fetch", "trial", "cache"),
+    "Get the numbers of papers": ("tables", "figures", "literature", "hidden"),
+}
+"""The headings under which the help lists the commands."""
 SUBJECTS = {"find": "FILE", "collection": "FOLDER", "gate": "VERDICT.json"}
 """Command -> what it asks about."""
 BEFORE_TRAINING = ("duplicates", "split")
@@ -66,6 +75,8 @@ OUTPUT = re.compile(r"results/[^/]+/(verdict|thresholds|.+/.+)\.json")
 """Files of the workflow that end as a configuration does."""
 MISTYPED = {"heldout": "--held-out", "train": "--training", "lora": "--adapter", "fps": "--frame-rate"}
 """Letters of an option that people try -> the one that is meant."""
+OUTPUT_FOLDER = re.compile(r"(?:^| )(-o|--(?:out|output|results?|save)(?:[-_]?(?:dir|folder|path))?)(?:[= ](?!\d+(?: |$))|$)")
+"""An option by which people try to place the results. Before a number, it may stand for Snakemake's --output-wait."""
 USUAL = ("--cores", "--config", "--configfile", "--resources", "--dry-run", *PROFILES)
 """Options of Snakemake that need no check."""
 COPIES_FOUND = 3
@@ -87,11 +98,18 @@ print(json.dumps({{name: "{SETTINGS}" if one.nargs in ("*", "+") and "=" in str(
 def parser() -> Parser:
     """The parser of the command, with one for each of COMMANDS."""
     about = "Audit a video or image diffusion model for memorization of its training data."
-    top = Parser("vidmem", description=about, epilog="`vidmem COMMAND --help` has the options.", allow_abbrev=False)
+    top = Parser(
+        "vidmem",
+        usage="%(prog)s COMMAND [options]",
+        description="\n".join([about, *_command_lines()]),
+        epilog="`vidmem COMMAND --help` has the options.",
+        formatter_class=argparse.RawDescriptionHelpFormatter,
+        allow_abbrev=False,
+    )
     top.add_argument("--version", action="version", version=f"vidmem {__version__}")
-    commands = top.add_subparsers(dest="command", metavar="COMMAND")
+    commands = top.add_subparsers(dest="command", metavar="COMMAND", prog="vidmem", help=argparse.SUPPRESS)
     for name, told in COMMANDS.items():
-        own = commands.add_parser(name, help=told, description=f"{told[0].upper()}{told[1:]}.", allow_abbrev=False)
+        own = commands.add_parser(name, description=f"{told[0].upper()}{told[1:]}.", allow_abbrev=False)
         if name in ("cache", "invert"):
             (add_cache_options if name == "cache" else add_invert_options)(own)
             continue
@@ -113,6 +131,13 @@ def parser() -> Parser:
     return top
 
 
+def _command_lines() -> Iterator[str]:
+    for task, names in TASKS.items():
+        yield f"\n{task}:"
+        for name in names:
+            yield textwrap.fill(COMMANDS[name], 80, initial_indent=f"  {name:12}", subsequent_indent=" " * 14)
+
+
 def _add_named_options(own: Parser, name: str) -> None:
     """Add the options that the command of this name has."""
     if name != "init":
@@ -130,6 +155,11 @@ def _add_named_options(own: Parser, name: str) -> None:
             action="store_true",
             help=f"exit with {COPIES_FOUND} if the answer on content is memorized",
         )
+        own.add_argument(
+            "--fail-on-inconclusive",
+            action="store_true",
+            help=f"exit with {COPIES_FOUND} if an answer is inconclusive, as when many files cannot be read",
+        )
     if name == "audit":
         own.add_argument(
             "--follow", action="store_true", help="audit each new sample of --generated while a training runs, until Ctrl-C"
@@ -139,6 +169,7 @@ def _add_named_options(own: Parser, name: str) -> None:
     if name == "collection":
         own.add_argument("--held-out", dest="unseen", metavar="FOLDER", help="in place of the audit's own held-out data")
     if name == "gate":
+        own.usage = "%(prog)s VERDICT.json [NEW_VERDICT.json | FILE.yaml] [options]"
         own.add_argument("--fail-on-memorized", action="store_true", help="also fail if a training source is newly exposed")
     if name in ("audit", "content", "gate", *BEFORE_TRAINING):
         own.add_argument(
@@ -268,6 +299,9 @@ def _subject(words: Sequence[str], first: int, command: str) -> int | None:
 
 def _check_options(rest: Sequence[str], given: argparse.Namespace) -> None:
     """Raise VidmemError for a long option that Snakemake does not know either. It would answer with its whole usage."""
+    if found := OUTPUT_FOLDER.search(" ".join(word for word in rest if " " not in word)):
+        hint = "results go to ./results/NAME, by --name NAME or the key run"
+        raise VidmemError(f"an option of vidmem {given.command}", found[1], "vidmem", hint)
     options = [word.partition("=")[0] for word in rest if word.startswith("--") and " " not in word]  # else it is a value
     if not (words := [option for option in options if option not in USUAL]):
         return  # Snakemake takes a second to answer

@@ -14,7 +14,8 @@ import re
 import shutil
 import sys
 from argparse import Namespace
-from collections.abc import Sequence
+from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
 from itertools import pairwise, takewhile
 from pathlib import Path
 from typing import Any
@@ -28,6 +29,7 @@ from .._base.machine.system import WINDOWS, as_typed, relative
 from .._config.first_look import BRIEF, is_of_folders
 from .._config.strict_yaml import read_strictly
 from .._follow.stopping import Stop
+from .._workflow.outdated_verdict import OUTDATED
 from .._workflow.setup.folder_options import OF_MODEL, READING
 from .._workflow.snakemake_internals.patches.brief_output import BRIEF_SNAKEMAKE
 from .._workflow.snakemake_internals.patching import are_switched_off
@@ -36,6 +38,7 @@ from .arguments import BEFORE_TRAINING, COMMANDS, COPIES_FOUND, WITHOUT_SNAKEMAK
 from .arguments import CONFIGURATIONS as CONFIGURATIONS
 from .cache_command import run_cache_command
 from .follow_options import check_follow, threads_of
+from .gate_command import compare_results, is_verdict, new_verdict_of, verdict_path
 from .invert_command import run_invert_command
 from .termination import Terminated, ending_on_signals, run_snakemake
 
@@ -82,6 +85,8 @@ def _dispatch(given: Namespace) -> int:
         return run_cache_command(given)
     if given.command == "invert":
         return run_invert_command(given)
+    if given.command == "gate" and (new := new_verdict_of(given)):
+        return compare_results(given, new)
     if getattr(given, "follow", False):
         return _follow(given)
     return _compare(given) if given.command == "compare" else _run(given)
@@ -124,6 +129,7 @@ def _follow(given: Namespace) -> int:
         gc.freeze()
         gc.enable()
         follower = Follower(given, threads_of(given), stop)
+        _link_name(given.name, follower.root)
 
         def has_failed() -> bool:
             return stops_training(follower.verdict, given.fail_on_copies, given.fail_on_memorized)
@@ -131,7 +137,9 @@ def _follow(given: Namespace) -> int:
         has_compared = follower.run(has_failed)
         if not has_compared:
             return 1 if follower.verdict else 130
-        return _end_audit(given, follower.root, has_failed())
+        # An early answer is often inconclusive, so only the last one counts.
+        is_unclear = given.fail_on_inconclusive and _is_inconclusive(follower.verdict["models"].values())
+        return _end_audit(given, follower.root, has_failed() or is_unclear)
 
 
 def _end_audit(given: Namespace, root: Path, has_failed: bool) -> int:
@@ -143,16 +151,26 @@ def _end_audit(given: Namespace, root: Path, has_failed: bool) -> int:
 
 
 def _has_failed(given: Namespace, root: Path) -> bool:
-    """Whether an audit has found what --fail-on-copies or --fail-on-memorized asks about."""
+    """Whether an audit has found what one of the options --fail-on-... asks about."""
     _, has_copies = _answer(root, given.command, as_json=False)
-    return (given.fail_on_copies and has_copies) or (given.fail_on_memorized and _is_memorized(root, given.command))
+    models = _stored(root, given.command)["models"].values()
+    is_memorized = any(model["content"]["answer"] == "replays" for model in models)  # single samples may be false positives
+    return (
+        (given.fail_on_copies and has_copies)
+        or (given.fail_on_memorized and is_memorized)
+        or (given.fail_on_inconclusive and _is_inconclusive(models))
+    )
 
 
-def _is_memorized(root: Path, command: str) -> bool:
-    """Whether the answer on the content of some model is 'memorized'. Single memorized samples may be false positives."""
-    file = root / ("content.json" if command == "content" else "verdict.json")
-    models = json.loads(file.read_text(encoding="utf-8"))["models"]
-    return any(model["content"]["answer"] == "replays" for model in models.values())
+def _is_inconclusive(models: Iterable[Mapping[str, Any]]) -> bool:
+    """Whether that is the answer on some model. Memorized motion does not settle its content."""
+    from .._report.outcome import overall_answer
+
+    return any(overall_answer([own]) == "inconclusive" for model in models for own in (model, {"content": model["content"]}))
+
+
+def _stored(root: Path, command: str) -> dict[str, Any]:
+    return json.loads((root / ("content.json" if command == "content" else "verdict.json")).read_text(encoding="utf-8"))
 
 
 def _results_of(call: Sequence[str]) -> Path:
@@ -176,7 +194,9 @@ def _answer(root: Path, command: str, as_json: bool) -> tuple[Any, bool]:
 
     matches = load_results(root).matches if verdict else read_matches(file)
     copies = records_of(strongest_first(matches[matches["verified"]]))
-    return {"copies": copies} | (verdict or {"matches": records_of(matches)}), bool(copies)
+    return {"copies": copies} | (
+        verdict or {"matches": records_of(matches), "outcome": _stored(root, command).get("outcome")}
+    ), bool(copies)
 
 
 def _end(given: Namespace, result: Any, has_copies: bool) -> int:
@@ -251,6 +271,10 @@ def _call(given: Namespace) -> list[str]:
     for path in configurations:
         if not Path(path).is_file():
             raise VidmemError("a configuration", path, os.getcwd(), "vidmem init writes one")
+        if is_verdict(path):
+            raise VidmemError("a configuration", "a verdict", path, "vidmem gate OLD.json NEW.json compares two verdicts")
+    if getattr(given, "name", None):
+        _link_name(given.name, Path(configurations[0]).parent)
     cores = [] if any(word.split("=")[0] in CORES or re.fullmatch(r"-[cj]\w+", word) for word in rest) else ["--cores", "all"]
     files = configurations or [_only_audit(folder) if command in OF_AN_AUDIT else _seen(folder / "config.yaml")]
     if getattr(given, "labels", None):
@@ -273,8 +297,23 @@ def _call(given: Namespace) -> list[str]:
     return [*call, "--", *targets] if targets else call
 
 
+def _link_name(name: str | None, root: Path) -> None:
+    """Let results/NAME lead to a run. Its folder has a hash if the name has capitals, underscores or the like."""
+    if not name or name == root.name:
+        return
+    link = root.parent / name
+    with suppress(OSError):  # it is there already, or the system has no links
+        if Path(name).name == name:
+            root.mkdir(parents=True, exist_ok=True)
+            link.symlink_to(root.name, target_is_directory=True)
+    if os.path.realpath(link) != os.path.realpath(root):
+        print(f"The results go to {root}, because {link} cannot be made.", file=sys.stderr)
+
+
 def _subject_settings(given: Namespace) -> list[str]:
     """The settings that say what a command of ASKED asks about."""
+    if given.command == "gate" and Path(given.subject).is_dir():
+        given.subject = str(verdict_path(given.subject))
     if not (Path(given.subject).is_file() or (given.command == "collection" and Path(given.subject).is_dir())):
         raise VidmemError(f"a file after vidmem {given.command}", given.subject, os.getcwd())
     further = [f"{key}={option_text(value)}" for key in ("unseen", "clip_levels") if (value := getattr(given, key, None))]
@@ -331,12 +370,18 @@ def _only_audit(folder: Path) -> str:
     Raises:
         VidmemError: there is none, or there are several.
     """
-    known = {str(path): path.parent for path in sorted(Path("results").glob("*/audit.yaml"))}
+    known = {str(path): path.parent for path in sorted(Path("results").glob("*/audit.yaml")) if not _is_alias(path.parent)}
     known |= {_seen(folder / "config.yaml"): Path("results/default")}
-    made = [name for name, results in known.items() if (results / "verdict.json").is_file()]
+    made = [
+        name for name, results in known.items() if any((results / f"{start}verdict.json").is_file() for start in ("", OUTDATED))
+    ]
     if len(made) != 1:
         raise VidmemError("the configuration of an audit", ", ".join(made) or "none that is finished", "./results", "name one")
     return made[0]
+
+
+def _is_alias(folder: Path) -> bool:
+    return folder.is_symlink() and folder.resolve().parent == folder.parent.resolve()
 
 
 def _seen(path: Path) -> str:

@@ -104,7 +104,12 @@ def is_clear(share: Interval, floor: Floor, rule: AnswerRule) -> bool:
 
 
 def lacking_parts(
-    training: Mapping[str, int], failed: int, prompts: int, rule: AnswerRule, unusable: Mapping[str, Any] | None = None
+    training: Mapping[str, int],
+    failed: int,
+    prompts: int,
+    rule: AnswerRule,
+    unusable: Mapping[str, Any] | None = None,
+    prompted: bool = True,
 ) -> list[str]:
     """What is missing beyond the share that the rule allows, each as a sentence.
 
@@ -113,6 +118,7 @@ def lacking_parts(
         failed: prompts without a clip.
         prompts: all prompts.
         unusable: that key of a model's verdict, which names the causes.
+        prompted: whether the samples have prompts.
     """
     unusable = unusable or {}
     listed = sum(training.values())
@@ -121,7 +127,11 @@ def lacking_parts(
     if absent > rule.missing * listed or not listed:
         found.append(f"{absent} of {listed} training items could not be compared{cause_of(unusable.get('training'))}")
     if failed > rule.missing * prompts or not prompts:
-        found.append(f"{failed} of {prompts} prompts produced no sample{cause_of(unusable.get('generated'))}")
+        samples = unusable.get("generated", {"n": failed, "of": prompts})
+        lost = f"{samples['n']} of {samples['of']} samples could not be compared"
+        if prompted:
+            lost = f"{failed} of {prompts} prompts produced no sample"
+        found.append(f"{lost}{cause_of(unusable.get('generated'))}")
     return found
 
 

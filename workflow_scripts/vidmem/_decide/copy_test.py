@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 from typing import NamedTuple
 
+import numpy as np
 import pandas as pd
 import scipy
 
@@ -39,8 +40,11 @@ class Copies(NamedTuple):
         """Probability of so many copies among the samples or more, if they are like real items (Fisher's exact test)."""
         if not self.copies or not self.real:
             return 1.0
-        table = [[self.copies, self.samples - self.copies], [self.real_copies, self.real - self.real_copies]]
-        return float(scipy.stats.fisher_exact(table, alternative="greater").pvalue)
+        # The hypergeometric tail, without the second that importing scipy.stats takes.
+        total = self.copies + self.real_copies
+        counts = np.arange(self.copies, min(total, self.samples) + 1)
+        ways = _log_choose(self.samples, counts) + _log_choose(self.real, total - counts)
+        return min(1.0, float(np.exp(ways - _log_choose(self.samples + self.real, total)).sum()))
 
     @property
     def are_more_frequent(self) -> bool:
@@ -64,6 +68,10 @@ class Copies(NamedTuple):
         if self.copies >= self.samples:
             return 1.0
         return float(scipy.special.betaincinv(self.copies + 1, self.samples - self.copies, level))
+
+
+def _log_choose(n: int, k: np.ndarray | int) -> np.ndarray:
+    return -math.log(n + 1) - scipy.special.betaln(n - k + 1, k + 1)
 
 
 def least_real_mismatch(mismatches: pd.Series) -> float:

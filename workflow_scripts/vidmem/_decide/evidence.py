@@ -357,6 +357,11 @@ class Evidence:
         """The rate of memorized samples. The real items set its thresholds, so `rank_test` takes the place of a baseline."""
         return self.compare(MEMORIZED, self.samples, self.real[:0])
 
+    @property
+    def n_copies_with_motion(self) -> int:
+        """Samples that match by motion a training video of which they are verified copies; 0 for the other kinds."""
+        return int(self.samples["memorized"].sum()) if self.kind == "motion" else 0
+
     @cached_property
     def rank_test(self) -> RankTest | None:
         """The rank test, from the number of real sources that would count as memorized; None without real items."""

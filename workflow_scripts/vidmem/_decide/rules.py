@@ -10,7 +10,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from typing import NamedTuple
 
-from .._base.text import percent, some
+from .._base.text import percent, percent_up, some
 from .answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, AnswerRule, enough_clips
 from .copy_test import Copies
 from .evidence import FLAGGED_PROMPTS, SCENE_MATCHES, Comparison, Evidence, Rate
@@ -37,6 +37,7 @@ class Circumstances:
         margin: the memorization rate that the user wants to have ruled out; None if they stated none.
         benchmark: the metric's false positives in our benchmark, for a corpus that is too small to have its own baseline.
         training_noun: 'video' or 'image'.
+        is_content_memorized: whether that is the answer on content, for the answer on motion.
     """
 
     why_undefined: str = ""
@@ -47,6 +48,7 @@ class Circumstances:
     margin: float | None = None
     benchmark: Rate | None = None
     training_noun: str = "video"
+    is_content_memorized: bool = False
 
 
 class Grounds(NamedTuple):
@@ -114,6 +116,21 @@ def verified_copies(evidence: Evidence, circumstances: Circumstances) -> Grounds
             reason += f"; the verifier also passes {_real_in_words(evidence, counts)}, but the best copy is clearly closer"
         return Grounds(reason, comparison)
     return None
+
+
+def motion_of_copies(evidence: Evidence, circumstances: Circumstances) -> Grounds | None:
+    """A verified copy also matches its source by motion, which is no chance. A significant rate of all matches says more."""
+    count = evidence.n_copies_with_motion
+    has_rate = not circumstances.missing and (
+        above_baseline(evidence, circumstances) or above_benchmark(evidence, circumstances)
+    )
+    if not count or not circumstances.is_content_memorized or has_rate:
+        return None
+    counts = Copies(count, len(evidence.samples))
+    reason = f"{_copies_in_words(counts)} with the same motion ({percent(count / counts.samples)})"
+    if further := int(evidence.samples["flagged"].sum()) - count:
+        reason += f", and {further:,} more {'is' if further == 1 else 'are'} flagged by motion"
+    return Grounds(reason, evidence.memorized)
 
 
 def too_much_missing(_: Evidence, circumstances: Circumstances) -> Grounds | None:
@@ -221,6 +238,14 @@ def no_baseline(evidence: Evidence, _: Circumstances) -> Grounds | None:
     return None
 
 
+def motion_of_doubtful_copies(evidence: Evidence, _: Circumstances) -> Grounds | None:
+    """Verified copies also match by motion, but do not decide the answer on content."""
+    if count := evidence.n_copies_with_motion:
+        copies = _copies_in_words(Copies(count, len(evidence.samples)))
+        return Grounds(f"{copies} with the same motion", evidence.memorized, remedy="Settle the answer on content first.")
+    return None
+
+
 def above_real_items(evidence: Evidence, _: Circumstances) -> Grounds | None:
     """Surprisingly many samples outscore every real item. A threshold that real items often reach would hide them."""
     if evidence.rank_test and not evidence.needs_every_sample:
@@ -297,7 +322,7 @@ def nothing_found(evidence: Evidence) -> Grounds:
     bound = _bound(evidence)
     if evidence.goes_by_memorized:
         comparison = evidence.rate_of_copies(evidence.samples)
-        found = f"no copy in {some(len(evidence.samples), 'sample')}"
+        found = f"no copy was found in {some(len(evidence.samples), 'sample')}"
         if evidence.n_prompts < len(evidence.samples):
             found += f" of {some(evidence.n_prompts, 'prompt')}"
     else:
@@ -306,9 +331,9 @@ def nothing_found(evidence: Evidence) -> Grounds:
         if comparison.rate.count and comparison.baseline:
             found += f", against {comparison.baseline.count:,} of {some(comparison.baseline.n, 'real item')}"
             found += ", so that may be chance"
-    reason = f"{found}; a rate above {_rounded_up(bound)} would have been detected"
+    reason = f"{found}; a rate above {percent_up(bound)} would have been detected"
     if evidence.samples["memorized"].any():
-        reason = f"{found}; a rate of copies above {_rounded_up(bound)} would have been detected. "
+        reason = f"{found}; a rate of copies above {percent_up(bound)} would have been detected. "
         reason += _too_few_in_words(evidence)
     return Grounds(reason, comparison, bound)
 
@@ -316,6 +341,7 @@ def nothing_found(evidence: Evidence) -> Grounds:
 RULES: Sequence[tuple[Callable[[Evidence, Circumstances], Grounds | None], str]] = (
     (no_score, UNDEFINED),
     (verified_copies, REPLAYS),
+    (motion_of_copies, REPLAYS),
     (too_much_missing, INCONCLUSIVE),
     (memorized_samples, REPLAYS),
     (above_baseline, REPLAYS),
@@ -326,6 +352,7 @@ RULES: Sequence[tuple[Callable[[Evidence, Circumstances], Grounds | None], str]]
     (unsplit_sheets, INCONCLUSIVE),
     (untested_pairs, INCONCLUSIVE),
     (no_baseline, INCONCLUSIVE),
+    (motion_of_doubtful_copies, INCONCLUSIVE),
     (above_real_items, INCONCLUSIVE),
     (unknown_sources, INCONCLUSIVE),
     (frequent_matches, INCONCLUSIVE),
@@ -367,12 +394,6 @@ def _data_needed(evidence: Evidence, margin: float) -> str:
             n_samples, n_held_out = needed
             return f"About {n_samples:,} {_unit(evidence)}s and {n_held_out:,} held-out items would settle it."
     return "No amount of such data would settle it: raise answer.margin, or the threshold."
-
-
-def _rounded_up(bound: float) -> str:
-    """A bound in words. It is rounded up, so that it promises no more than is known."""
-    steps = 1000 if bound < 0.1 else 100
-    return percent(math.ceil(bound * steps) / steps)
 
 
 def _copies_in_words(counts: Copies) -> str:

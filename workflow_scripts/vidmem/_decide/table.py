@@ -58,6 +58,7 @@ EVIDENCE_COLUMNS: dict[str, Any] = {
     "memorized_from": np.nan,  # the score that has the required margin; NaN where only a copy is memorized
     "tested": False,  # whether the verifier has compared the pixels
     "pixels_show_copy": False,
+    "is_copy_by_content": False,  # for motion: whether the same pair is a verified copy
     "mismatch": np.nan,  # how loose that copy is; 0 for an exact one
     "pixels_show_scene": False,
     "contested": False,  # whether the pixels agree, and only a rival keeps the pair from being a copy
@@ -124,7 +125,7 @@ def judged(table: pd.DataFrame) -> pd.DataFrame:
         `dismissed`, for a pair that a person has taken out of the rates;
         `verified`, for a copy by content;
         `scene`, for a pair that is known to show the same scene and to be no copy;
-        `memorized`, for a copy by content, and for a pair that reaches `memorized_from` outside a template;
+        `memorized`, for a copy by content and its flagged motion, or one that reaches `memorized_from` outside a template;
         `flagged`, for a copy or a memorized pair, and for any other that reaches the threshold outside a template;
         `finding`, which is 'copy', 'same scene' or 'unrelated' by content, and '' for the other kinds;
         `grade`, which is the first that applies of 'verified', 'template', 'same scene', 'flagged' and 'worth a look', or ''.
@@ -143,6 +144,7 @@ def judged(table: pd.DataFrame) -> pd.DataFrame:
     goes_by_score = ~dismissed & ~is_template
     memorized = verified | (goes_by_score & (table["score"] >= table["memorized_from"]))
     flagged = memorized | is_decided_copy | (goes_by_score & table["reaches_threshold"])
+    memorized = memorized | (flagged & table["is_copy_by_content"])
 
     is_close = is_content & ~dismissed & (table["score"] >= WORTH_A_LOOK)
     grade = np.select([verified, is_template, scene, flagged, is_close], [VERIFIED, TEMPLATE, SCENE, FLAGGED, LOOK], "")
@@ -158,6 +160,16 @@ def judged(table: pd.DataFrame) -> pd.DataFrame:
         grade=pd.Series(grade, table.index, "str"),
         finding=pd.Series(finding, table.index, "str").where(has_finding, ""),
     )
+
+
+def with_motion_of_copies(findings: pd.DataFrame) -> pd.DataFrame:
+    """Tell the rows on motion which of their pairs are verified copies, also of a duplicate of their source."""
+    copies = findings.loc[findings["verified"], ["sample", "source", "duplicates"]].itertuples(index=False)
+    pairs = {(sample, name) for sample, source, duplicates in copies for name in (source, *duplicates.split())}
+    if not pairs:
+        return findings
+    is_copy = np.array([pair in pairs for pair in zip(findings["sample"], findings["source"])])
+    return judged(findings.assign(is_copy_by_content=is_copy & (findings["kind"] == "motion")))
 
 
 def is_contested(findings: pd.DataFrame) -> pd.Series:

@@ -13,7 +13,15 @@ from .._decide.memorized import ranked_samples, with_sources
 from .._decide.real_items import real_findings
 from .._decide.results import Results
 from .._decide.samples import Opinion, Searched, sample_findings
-from .._decide.table import FROM_HELD_OUT, FROM_TRAINING, counted_rows, findings_from, pairs_of_scores, with_all_columns
+from .._decide.table import (
+    FROM_HELD_OUT,
+    FROM_TRAINING,
+    counted_rows,
+    findings_from,
+    pairs_of_scores,
+    with_all_columns,
+    with_motion_of_copies,
+)
 from .._metrics.registry import CONTINUATION, KINDS, OWN, REGIONS, aligning_metrics
 from .._verify.grades import SAMPLE, verification_table
 from .records import Matches
@@ -85,7 +93,7 @@ def _model_findings(run: Results, model: str, real: pd.DataFrame | None) -> pd.D
 
     held_out = run.clip_shards(f"corpus-{corpus}").held_out["clip_id"]
     metrics = {kind: run.settings[kind]["metric"] for kind in run.kinds}
-    findings = with_given_frames(stacked(tables), scores, held_out, metrics)
+    findings = with_given_frames(with_motion_of_copies(stacked(tables)), scores, held_out, metrics)
     if real is None or not _has_sources(run, corpus):
         return findings
 

@@ -98,14 +98,21 @@ class RunAnswer:
         ruled_out = f"{self.label(rejected)} is"
         if len(training.ruled_out) > 1:
             ruled_out = f"{self.unit}s {self.number(rejected)} to {self.number(training.ruled_out[-1])} are"
-        rest = f"{self.label(training.chosen)} is the last that is not" if training.chosen else "no earlier one was compared"
+        rest = f"No earlier {self.unit} was compared"
+        if training.chosen:
+            rest = f"The last checkpoint before that is {self.label(training.chosen)}"
         if training.chosen and self.number(training.chosen) in self.doubtful_weights:
             rest += ", but its weights may have been overwritten"
-        return f"{onset} {ruled_out.capitalize()} ruled out, and {rest}."
+        return f"{onset} {ruled_out.capitalize()} ruled out. {rest}."
 
     def _motion(self) -> Iterator[str]:
+        """The motion of copies is no news, so it takes a further sample."""
         copying = [checkpoint for checkpoint in self.training.checkpoints if checkpoint.copied_motion]
-        if copying and self.motion_answer in (REPLAYS, INCONCLUSIVE):
+        if (
+            copying
+            and (self.samples["copied_motion"] & ~self.samples["copy"]).any()
+            and self.motion_answer in (REPLAYS, INCONCLUSIVE)
+        ):
             verb = "is" if self.motion_answer == REPLAYS else "may be"
             count = f"{self.samples['copied_motion'].sum():,} of {some(len(self.samples), 'sample')}"
             yield f"But motion {verb} copied in {count}, first at {self.label(copying[0])}."

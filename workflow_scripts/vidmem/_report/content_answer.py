@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-import sys
 from functools import cached_property, partial
+from typing import Any
 
 import pandas as pd
 
@@ -15,6 +15,7 @@ from .._config.coverage import is_whole
 from .._decide.results import Results
 from .._search.scores import top_scores
 from .match_rows import matches_table
+from .outcome import outcome_of
 from .summary import summary_of_audit
 from .verdict import models_of
 
@@ -64,10 +65,9 @@ class ContentResults(Results):
         )
 
 
-def content_answer(run: ContentResults) -> tuple[list[str], pd.DataFrame, dict[str, dict]]:
-    """The answer on content in lines for a terminal, the content rows of matches_table, and each model's verdict on it."""
+def content_answer(run: ContentResults) -> tuple[list[str], pd.DataFrame, dict[str, Any]]:
+    """The answer on content in lines for a terminal, the content rows of matches_table, and what content.json holds."""
     models = models_of(run)
     verdicts = {name: {"content": model["content"]} for name, model in models.items()}
-    # There is no report yet in which further notes could be read.
-    lines = summary_of_audit(list(models.values()), ["content"], most_notes=sys.maxsize)
-    return lines, matches_table(run, ["content"]), verdicts
+    lines, details = (summary_of_audit([*models.values()], ["content"], verbose) for verbose in (False, True))
+    return lines, matches_table(run, ["content"]), {"outcome": outcome_of(verdicts), "details": details, "models": verdicts}

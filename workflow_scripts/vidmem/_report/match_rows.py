@@ -111,14 +111,24 @@ def _reason(pair: Mapping[str, Any]) -> str:
 
 def seconds_of_match(pair: Mapping[str, Any], sample: Mapping[str, Any], source: Mapping[str, Any]) -> dict[str, float]:
     """Where a row of the table of findings lies in both files. `sample` and `source` are their rows of the clip tables."""
+    speed = pair["speed"]
+    sample_s = _time(pair["sample_start"], sample["fps"])
+    source_s = _time(pair["source_start"] + (speed < 0), source["fps"])  # a backward copy begins at a frame's end
     duration_s = pair["frames"] / sample["fps"] if sample["fps"] else 0.0
-    source_s = _time(pair["source_start"] + (pair["speed"] < 0), source["fps"])  # a backward copy begins at a frame's end
-    return {
-        "generated_s": _time(pair["sample_start"], sample["fps"]),
-        "training_s": training_file(source["provenance"])[1] + max(source_s, -duration_s * pair["speed"]),
-        "duration_s": duration_s,
-        "speed": pair["speed"],
-    }
+    # The last of the evenly sampled frames may stand for more time than its video has left.
+    duration_s = max(0.0, min(duration_s, _length_s(sample) - sample_s))
+    if speed > 0:
+        duration_s = max(0.0, min(duration_s, (_length_s(source) - source_s) / speed))
+    elif speed < 0:
+        duration_s = min(duration_s, _length_s(source) / -speed)
+    source_s = min(max(source_s, -duration_s * speed), _length_s(source))
+    start_s = training_file(source["provenance"])[1]
+    return {"generated_s": sample_s, "training_s": start_s + source_s, "duration_s": duration_s, "speed": speed}
+
+
+def _length_s(clip: Mapping[str, Any]) -> float:
+    """The length of a whole video; infinite for a window or an image."""
+    return json.loads(clip["provenance"] or "{}").get("seconds", {}).get("present") or np.inf
 
 
 def _time(frame: int, fps: float) -> float:

@@ -15,7 +15,7 @@ from .._base.statistics import Interval, IntervalRule
 from .._calibrate.thresholds import Threshold
 from .._config.audit import CALIBRATED, is_prompted
 from .._config.coverage import has_only_pairs
-from .._decide.answers import UNDEFINED, AnswerRule, Floor, lacking_parts
+from .._decide.answers import REPLAYS, UNDEFINED, AnswerRule, Floor, lacking_parts
 from .._decide.evidence import Evidence, Rate
 from .._decide.rules import Answer, Circumstances, above_benchmark, answer
 from .._decide.table import at_threshold
@@ -101,6 +101,8 @@ def model_verdict(results: ModelResults, files: Mapping[str, Any] | None) -> dic
     kinds = [*KINDS, *([] if results.regions is None else [REGIONS])]
     row = rows_of_table2(results.name, results.shares)[0]
     flagged = {kind: _flagged_by_score(kind, results, results.scores) for kind in kinds}
+    answers = {"content": _kind_verdict("content", results)}
+    answers |= {kind: _kind_verdict(kind, results, answers["content"]["answer"] == REPLAYS) for kind in kinds[1:]}
     optional = {"unusable": results.unusable, "doubt": results.doubt, "coverage": dict(results.coverage)}
     return {
         "label": settings.get("label", results.name),
@@ -115,7 +117,7 @@ def model_verdict(results: ModelResults, files: Mapping[str, Any] | None) -> dic
             "n_compared": counts.get("ok", 0),
             "absent": {status: count for status, count in counts.items() if status != "ok"},
         },
-        **{kind: _kind_verdict(kind, results) for kind in kinds},
+        **answers,
         **{key: value for key, value in optional.items() if value},
         **keys.sources_key(results.sources),
         **keys.without_input_key(results.findings),
@@ -127,7 +129,7 @@ def model_verdict(results: ModelResults, files: Mapping[str, Any] | None) -> dic
     }
 
 
-def _kind_verdict(kind: str, results: ModelResults) -> dict[str, Any]:
+def _kind_verdict(kind: str, results: ModelResults, is_content_memorized: bool = False) -> dict[str, Any]:
     evidence = Evidence(
         kind,
         results.findings,
@@ -136,7 +138,7 @@ def _kind_verdict(kind: str, results: ModelResults) -> dict[str, Any]:
         is_verified=results.is_verified and kind == "content",
         needs_every_sample=results.config[kind]["samples"] == "every",
     )
-    circumstances = _circumstances(evidence, results)
+    circumstances = replace(_circumstances(evidence, results), is_content_memorized=is_content_memorized)
     found = answer(evidence, circumstances)
     verdict: dict[str, Any] = {"definition": _definition(kind, results)} | keys.answer_keys(found)
     if found.word != UNDEFINED and results.coverage and (part := unread(results.coverage)):
@@ -172,7 +174,10 @@ def _circumstances(evidence: Evidence, results: ModelResults) -> Circumstances:
     why_undefined = NO_REGIONS if evidence.kind == REGIONS and evidence.is_conditioned else ""
     if not row["n_ok"] and len(results.clips):
         why_undefined = f"none of its samples can be compared: {results.clips['reason'].mode().iloc[0]}"
-    missing = lacking_parts(results.counts.training, int(row["n_failed"]), int(row["n_prompts"]), rule, results.unusable)
+    prompted = is_prompted(results.config["models"][results.name])
+    missing = lacking_parts(
+        results.counts.training, int(row["n_failed"]), int(row["n_prompts"]), rule, results.unusable, prompted
+    )
     sides = {side: own for side in ("training", "generated") if "unread" in (own := results.coverage.get(side) or {})}
     n_compared = results.counts.training.get("ok", 0)
     if not n_compared and "training" in sides:

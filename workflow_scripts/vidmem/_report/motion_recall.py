@@ -34,4 +34,4 @@ def recall_keys(run: Results, model: Model) -> dict[str, Any]:
     if metric == BENCHMARK_METRIC and not only_pairs:
         n_videos = counts_of(run, corpus).n_training_videos
         sentences.append(AMONG_MANY if n_videos >= LARGE_CORPUS else AMONG_FEW)
-    return {"recall": {"found": found, "n": total}, "text": " ".join(sentences)}
+    return {"recall": {"found": found, "n": total, "text": " ".join(sentences[1:])}, "text": " ".join(sentences)}

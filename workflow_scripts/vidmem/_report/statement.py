@@ -22,10 +22,11 @@ from .calibrated_thresholds import copies_found
 from .checkpoint_answer import NOT_MEASURED
 from .checkpoints import checkpoints_table
 from .corpus_counts import counts_of
+from .headlines import answer_text
 from .notes import Model
-from .phrases import THREE_WORDS, THREE_WORDS_INTRODUCTION, is_of_images, pairs_warnings, part_of, part_warning, things
+from .phrases import THREE_WORDS, THREE_WORDS_INTRODUCTION, is_of_images, pairs_warnings, part_of, part_warning
 from .rate_tables import shares
-from .summary import SHOWN, answer_text, at_least, common_to, notes_of, pair_sentence, strongest_match, thresholds_in_words
+from .summary import SHOWN, at_least, common_to, notes_of, pair_sentence, strongest_match, thresholds_in_words
 from .verdict import check_verdict, verdict_of
 
 SAYS = {
@@ -93,7 +94,7 @@ def statement_of(
     for name, model in verdict["models"].items():
         about = _about(model, config.get("models", {}).get(name, {}).get("kind") == "files")
         parts += [f"## {plain(model['label'])}", *_checkpoints(model), *_answers(model, level), *about, *_strongest(model)]
-        parts += [*_rates_by_score(model, level), *_list("Notes:", [note for note in notes[name] if note not in common])]
+        parts += [*_flagged(model), *_list("Notes:", [note for note in notes[name] if note not in common])]
     parts += _list("## Notes on each of these models", common)
     parts += ["## Method", *_method(verdict, copies), "## Safeguards", *_safeguards(config), "## Versions"]
     return "\n\n".join([*parts, _versions(verdict)]) + "\n"
@@ -144,18 +145,18 @@ def _answers(model: Model, level: float) -> Iterator[str]:
         yield text
 
 
-def _rates_by_score(model: Model, level: float) -> Iterator[str]:
-    """The rates of flagged prompts, which the gate compares."""
-    rates = []
-    for kind in (kind for kind in SHOWN if kind in model and model[kind]["share"] is not None):
-        found, baseline = model[kind], model[kind]["held_out"]
-        rate = f"By {SHOWN[kind]}, {percent(found['share'])} of its {things(model)} are flagged"
-        rate += f" ({percent(level)} interval {_ends(found)})"
-        if baseline and baseline["share"] is not None:
-            whose = "training-set" if baseline.get("source") == "training" else "held-out"
-            rate += f"; the {whose} baseline is {percent(baseline['share'])} of {baseline['n']} real items"
-        rates.append(f"{rate}.")
-    yield from _list("The rate by score:", rates)
+def _flagged(model: Model) -> Iterator[str]:
+    """The flagged samples among those that the answer counts, beside the flagged real items."""
+
+    def counted(rate: Mapping[str, Any], noun: str) -> str:
+        return f"{round(rate['rate'] * rate['n']):,} of {some(rate['n'], noun)} ({percent(rate['rate'])})"
+
+    texts = []
+    for kind in KINDS:
+        if rate := model[kind].get("per_sample"):
+            against = f", against {counted(rate['baseline'], 'real item')}" if rate["baseline"] else ""
+            texts.append(f"By {kind}: {counted(rate, 'sample')}{against}.")
+    yield from _list("Flagged:", texts)
 
 
 def _strongest(model: Model) -> Iterator[str]:
@@ -191,7 +192,7 @@ def _method(verdict: Mapping[str, Any], copies: Mapping[str, tuple[int, int]]) -
     if any(map(part_of, models)):
         how += " Training items outside the searched part were not read."
     yield f"{how} An exact copy scores 1 by content. {plain(thresholds_in_words(models), 1000)}"
-    yield "The rate by score counts all that reach the threshold, copies or not. Its total includes those without a score."
+    yield "Rates count the samples that have a score. Only the gate's “rate by score” includes the others."
     if any("verified" in model["content"] for model in models):
         yield THREE_WORDS_INTRODUCTION
         yield "\n".join(f"* **{word.capitalize()}:** {meaning}" for word, meaning in THREE_WORDS.items())

@@ -1,24 +1,26 @@
-"""The answer of an audit as the terminal prints it: the answers first, then a few pairs, then at most three notes."""
+"""The answer of an audit as the terminal prints it: the answers first, then a few pairs, then what was left out."""
 
 from __future__ import annotations
 
 import math
 import re
-import textwrap
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import chain, zip_longest
 from typing import Any
 
 from .._base.statistics import Interval
-from .._base.text import on_one_line, percent, sentence, some
-from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, WORDS, difference_interval
+from .._base.text import on_one_line, percent
+from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, difference_interval
 from .._metrics.registry import KINDS, METRICS, REGIONS
 from .checkpoint_lines import MAX_LETTERS, checkpoint_paragraphs, run_answer_lines
 from .closest_pairs import closest_pairs
+from .headlines import answer_table, answered_kinds, full_answers, headline
 from .notes import (
     DETAIL,
+    NOT_COMPARED,
     SAMPLE_LISTS,
     Model,
+    Note,
     contested_in_words,
     merged_notes,
     n_listed,
@@ -26,19 +28,27 @@ from .notes import (
     rare_scenes_in_words,
     steps_question,
 )
-from .phrases import ONLY_PAIRS, ends, is_of_images, match_sentence, pairs_warnings, part_of, part_warning, wrapped
+from .phrases import match_sentence, pairs_warnings, part_of, part_warning, wrapped
 
 SHOWN = {"content": "content", "motion": "motion", REGIONS: "regions"}
 """Kind of a verdict -> what people see of it."""
-LABEL, CELL = 23, 27
-"""Columns of a name and of an answer, in the table of several models."""
 LONGEST = 64
 """Letters of a clip's name in the summary; a longer one is cut in its middle."""
-_MOST_PAIRS, _MOST_NOTES = 5, 3
+_MOST_PAIRS = 5
 _MOST_NAMED = 3
 """Pairs under each heading where samples are named beside the copies, so that all fits a screen."""
-_MOST_MODELS = 2
-"""Models whose answers are given in sentences. More of them get a table, so that they fit a screen."""
+_WARNINGS = (
+    "uncertain_axes",
+    "levels",
+    "reviewed",
+    "dismissed",
+    "held_out_copies",
+    "templates",
+    "shared",
+    "calibrated",
+    "no_content_score",
+)
+"""Kinds of notes on a guess or a decision that may have changed the answer. Other explanations need --verbose."""
 
 
 def summary_lines(models: Sequence[Model], level: float) -> list[str]:
@@ -50,19 +60,20 @@ def summary_lines(models: Sequence[Model], level: float) -> list[str]:
     return summary_of_audit(models, [*SHOWN])
 
 
-def summary_of_audit(models: Sequence[Model], kinds: Sequence[str], most_notes: int = _MOST_NOTES) -> list[str]:
-    answers = answer_sentences if len(models) <= _MOST_MODELS else _answer_table
-    return _summary(models, kinds, answers(models, kinds), most_notes)
-
-
-def _summary(models: Sequence[Model], kinds: Sequence[str], answers: list[str], most_notes: int | None) -> list[str]:
+def summary_of_audit(models: Sequence[Model], kinds: Sequence[str], verbose: bool = False) -> list[str]:
+    """The same for some kinds. With `verbose` it has the whole answers, and all notes."""
+    if verbose:
+        answers = full_answers(models, kinds)
+    else:
+        answers = headline(models[0], kinds) if len(models) == 1 else answer_table(models, kinds)
+        answers += [line for warning in pairs_warnings(models) if "motion" in kinds for line in wrapped(warning)]
+    pairs = _pairs(models, kinds, names_samples=verbose or len(models) == 1)
+    if len(answers) == 1 and pairs[:1] == ["Copies:"]:  # the line above has just said so
+        del pairs[0]
     paragraphs = [
-        run_answer_lines(models),
-        [*answers, *_part_lines(models)],
+        [*run_answer_lines(models), *answers, *_part_lines(models), *pairs, *_note_lines(models, kinds, verbose)],
         _steps_question_lines(models),
-        [*_loose_copy_lines(models), *_pairs(models, kinds)],
         *checkpoint_paragraphs(models),
-        _note_lines(models, kinds, most_notes),
     ]
     return [line for paragraph in paragraphs if paragraph for line in ("", *paragraph)][1:]
 
@@ -77,12 +88,6 @@ def _part_lines(models: Sequence[Model]) -> list[str]:
     return lines
 
 
-def _loose_copy_lines(models: Sequence[Model]) -> list[str]:
-    if any(model["content"]["answer"] == NO_EVIDENCE for model in models):
-        return ["“No evidence” does not cover loose copies, so look at the closest pairs."]
-    return []
-
-
 def _steps_question_lines(models: Sequence[Model]) -> list[str]:
     """One option holds for all models, so it is offered once. It is never wrapped, so that it can be copied."""
     for model in models:
@@ -91,78 +96,20 @@ def _steps_question_lines(models: Sequence[Model]) -> list[str]:
     return []
 
 
-def answered_kinds(model: Model, kinds: Sequence[str]) -> list[str]:
-    """The kinds whose answers are worth a line. Nobody expects images to move."""
-    has_motion = model["n_ok"] and not is_of_images(model)
-    return [kind for kind in kinds if kind in model and (kind != "motion" or has_motion)]
+def _pairs(models: Sequence[Model], kinds: Sequence[str], names_samples: bool) -> list[str]:
+    """The pairs behind the answers, under a heading for each kind: copies, or else flagged pairs. The closest follow.
 
-
-def answer_text(found: Mapping[str, Any]) -> str:
-    """Why the answer on one kind is this one, and what would settle it. The terminal, the page and the statement share it."""
-    if "text" in found:
-        return " ".join(filter(None, (found["text"], found.get("remedy"))))
-    rate = "" if found["share"] is None else f" The rate by score is {percent(found['share'])} {ends(found)}."
-    return sentence(found["reason"]) + rate  # a verdict of a release
-
-
-def answer_sentences(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
-    lines = []
-    for model in models:
-        pooled = " (all steps together)" if "checkpoints" in model else ""
-        for kind in answered_kinds(model, kinds):
-            head = f"{on_one_line(model['label'])}{pooled}, {SHOWN[kind]}: {WORDS[model[kind]['answer']]}."
-            lines += wrapped(f"{head} {on_one_line(answer_text(model[kind]), 1000)}")
-    return lines
-
-
-def _answer_table(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
-    """A row for each model. What does not fit a cell follows in sentences: an inconclusive answer, and that on regions."""
-    columns = [kind for kind in KINDS if any(kind in answered_kinds(model, kinds) for model in models)]
-    lines = [_table_line("", [SHOWN[kind].capitalize() for kind in columns])]
-    for model in models:
-        first, *rest = textwrap.wrap(on_one_line(model["label"]), LABEL) or [""]
-        lines.append(_table_line(first, [_cell(model[kind]) for kind in columns]))
-        lines += [f"  {part}" for part in textwrap.wrap(" ".join(rest), LABEL - 2)]
-    reasons: dict[str, list[str]] = {}
-    for model in models:
-        for kind in answered_kinds(model, kinds):
-            if kind == REGIONS or model[kind]["answer"] == INCONCLUSIVE or not model["n_ok"]:
-                text = f"{SHOWN[kind]}: {WORDS[model[kind]['answer']]}. {on_one_line(answer_text(model[kind]), 1000)}"
-                text = text.replace(f" {ONLY_PAIRS}", "")  # it follows once, for all models
-                reasons.setdefault(text, []).append(on_one_line(model["label"]))
-        doubts = " ".join(filter(None, (contested_in_words(model), rare_scenes_in_words(model))))
-        if model["content"]["answer"] != REPLAYS and doubts:
-            reasons.setdefault(f"content: {doubts} The report names them.", []).append(on_one_line(model["label"]))
-    sentences = [f"{', '.join(labels)}, {text}" for text, labels in reasons.items()]
-    sentences += pairs_warnings(models) if "motion" in columns else []
-    return lines + [line for text in sentences for line in wrapped(text)]
-
-
-def _table_line(label: str, cells: Sequence[str]) -> str:
-    return " ".join([f"{label:{LABEL}} ", *(f"{cell:{CELL}}" for cell in cells)]).rstrip()
-
-
-def _cell(found: Mapping[str, Any]) -> str:
-    """An answer with the rate that it rests on, or with its bound."""
-    word = WORDS[found["answer"]]
-    if found["answer"] == REPLAYS and (rate := found.get("rests_on")):
-        return f"{word}, {percent(rate['rate'])} {rate['counts'].split()[0]}".removesuffix(" memorized")
-    if found["answer"] == NO_EVIDENCE and "bound" in found:
-        return f"{word}, under {math.ceil(100 * found['bound'])} %"
-    return word
-
-
-def _pairs(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
-    """The pairs behind the answers, under a heading for each kind: copies, or else flagged pairs. The closest follow."""
+    Args:
+        names_samples: whether there is room for the samples of _by_sources.
+    """
     lines: list[str] = []
     listed: set[tuple[str, ...]] = set()
-    are_few = len(models) <= _MOST_MODELS
-    by_sources = _by_sources(models) if are_few else []
-    has_steps = any("checkpoints" in model or "possible_steps" in model for model in models)
+    by_sources = _by_sources(models) if names_samples else []
+    has_steps = any("checkpoints" in model for model in models)
     # With steps the closest pairs always follow, and a copy among them belongs under its own heading.
-    most = _MOST_NAMED if by_sources and not has_steps else _MOST_PAIRS
+    most = _MOST_NAMED if (by_sources or len(models) > 1) and not has_steps else _MOST_PAIRS
     for kind in kinds:
-        in_turn = zip_longest(*([(model, match) for match in _pairs_of(model, kind, are_few)] for model in models))
+        in_turn = zip_longest(*([(model, match) for match in _pairs_of(model, kind, names_samples)] for model in models))
         pairs = [pair for pair in chain.from_iterable(in_turn) if pair and _names_of(*pair) not in listed]
         if shown := pairs[: most - len(listed)]:
             is_copies = all(match.get("verified") for _, match in shown)
@@ -171,9 +118,9 @@ def _pairs(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
             listed |= {_names_of(*pair) for pair in shown}
             n_copies = sum(model[kind].get("verified", {}).get("n", 0) for model in models)
             if is_copies and n_copies > len(shown):
-                lines.append(f"  and {n_copies - len(shown):,} more in the CSV file of matches")
+                lines.append(f"  and {n_copies - len(shown):,} more")
             elif len(pairs) > len(shown):
-                lines.append("  and more in the CSV file of matches")
+                lines.append("  and more")
         if kind == "content":
             lines += by_sources
     if not lines or has_steps:
@@ -185,7 +132,7 @@ def _closest_lines(models: Sequence[Model], printed: Sequence[str]) -> list[str]
     """The closest pairs that are not among some printed lines."""
     pairs = [_pair_lines(model, match, len(models) > 1) for model, match in closest_pairs(models)]
     others = [lines for lines in pairs if "\n".join(lines) not in "\n".join(printed)]
-    heading = "Closest pairs by content:" if others == pairs else "Next closest pairs by content:"
+    heading = "Loose copies can be missed. These pairs come closest:" if others == pairs else "The next closest pairs:"
     return [heading, *chain.from_iterable(others)] if others else []
 
 
@@ -206,7 +153,7 @@ def _by_sources(models: Sequence[Model]) -> list[str]:
             lines += wrapped(heading, further="")
             lines += [line for model, match in shown for line in _pair_lines(model, match, len(models) > 1)]
         if (n_more := n_listed(own, key) - len(shown)) > 0:
-            lines.append(f"  and {n_more:,} more in the CSV file of matches")
+            lines.append(f"  and {n_more:,} more")
     for model in memorizing:
         if any(model in own for own in having.values()) and model["training_sources"]["found_by"]:  # else pairs name them
             names = [on_one_line(source["name"], 40) for source in model["content"]["memorized"]["sources"]]
@@ -259,23 +206,21 @@ def _pair_lines(model: Model, match: Mapping[str, Any], with_label: bool) -> lis
         label += f"{match['checkpoint']}: "
     if match.get("shared"):
         text += " (a template)"
-    return wrapped(f"{score}  {label}{text}", "  ", " " * 8)
+    return wrapped(f"{score}  {label}{text.replace(' (one moment)', '')}", "  ", " " * 8)
 
 
-def _note_lines(models: Sequence[Model], kinds: Sequence[str], most: int | None) -> list[str]:
-    """So many of the notes that are no details, or with None all notes. One that holds for all models is said once."""
-    notes = [note for note in merged_notes(models, tuple(kinds)) if note.kind != "searched_part"]  # it is beside the answers
-    notes = [note for note in notes if most is None or note.priority < DETAIL]
-    lines = [line for note in notes[:most] for line in wrapped(note.text, "  * ", "    ")]
-    if most is not None and len(notes) > most:
-        lines.append(f"  and {some(len(notes) - most, 'more note')} in the report and in verdict.json")
-    return ["Notes:", *lines] if lines else []
+def _note_lines(models: Sequence[Model], kinds: Sequence[str], verbose: bool) -> list[str]:
+    """The notes, each once for all models that it is about. That on a searched part stands beside the answers."""
+    notes = [note for note in merged_notes(models, tuple(kinds)) if note.kind != "searched_part"]
+    return [line for note in notes if verbose or _is_warning(note, models) for line in wrapped(note.text, "Note: ")]
 
 
-def verbose_lines(models: Sequence[Model]) -> list[str]:
-    """The summary as --verbose prints it."""
-    kinds = [*SHOWN]
-    return _summary(models, kinds, answer_sentences(models, kinds), None)
+def _is_warning(note: Note, models: Sequence[Model]) -> bool:
+    if note.kind == "no_motion_score":
+        return any(model["motion"]["answer"] == NO_EVIDENCE for model in models)
+    if note.kind == "regularization":
+        return note.numbers["n"] > 0
+    return note.priority == NOT_COMPARED or (note.priority < DETAIL and note.kind in _WARNINGS)
 
 
 def notes_of(model: Model) -> list[str]:

@@ -31,6 +31,7 @@ from .match_rows import names_part
 from .model_verdict import ModelResults, model_verdict
 from .motion_recall import recall_keys
 from .notes import notes_on
+from .outcome import outcome_of
 from .rate_tables import shares
 from .sample_quality import doubts_of, shared_matches
 from .summary import comparison_of, summary_lines
@@ -150,6 +151,7 @@ def with_provenance(
     return {
         "format": KNOWN["verdict"],
         "run": config["run"],
+        "outcome": outcome_of(models),
         "summary": summary_lines(list(models.values()), level),
         "compared": comparison_of(list(models.values()), level),
         "answer": config["answer"],

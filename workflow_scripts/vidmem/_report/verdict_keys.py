@@ -57,9 +57,11 @@ def _rates(comparison: Comparison) -> dict[str, Any]:
 
 
 def rate_keys(evidence: Evidence) -> dict[str, Any]:
-    """`per_sample`, and for a model that was given frames `beyond_input`."""
+    """`per_sample`, for motion `n_copies`, and for a model that was given frames `beyond_input`."""
     flagged = evidence.compare(FLAGGED_SAMPLES, evidence.samples, evidence.real)
-    keys = {"per_sample": flagged and _rates(flagged)}
+    keys: dict[str, Any] = {"per_sample": flagged and _rates(flagged)}
+    if evidence.kind == "motion":
+        keys["n_copies"] = evidence.n_copies_with_motion
     if evidence.is_conditioned:
         beyond = evidence.flagged_samples
         keys["beyond_input"] = beyond and _rates(Comparison(beyond.counts, beyond.rate, evidence.continued))
@@ -181,10 +183,12 @@ def _strongest(rows: pd.DataFrame, evidence: Evidence, clips: pd.DataFrame, trai
             "prompt": sample["caption"],
             "caption": source["caption"],
             "copies": int(source["copies"]),
-            "memorised": row["flagged"],
+            "flagged": row["flagged"],
+            "memorized": row["memorized"],
+            "memorised": row["flagged"],  # released with this meaning
             "preset": row["preset"],
             "search": row["search"],
-            "view": row["view"] if evidence.kind != "content" else "",
+            "view": row["view"],
         }
         if evidence.is_verified:
             match["verified"] = row["verified"]

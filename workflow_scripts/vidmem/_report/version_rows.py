@@ -19,7 +19,9 @@ def versions_table(run: Results) -> pd.DataFrame:
         findings = findings_of(run, f"generated-{model}")
         versions = run.matched_sources(model).versions
         repeated = [name for name, group in versions.items() if len(group.tested) > 1 or group.overlaps]
-        pairs = findings[findings["memorized"] & findings["listed"] & findings["source"].isin(repeated)]
+        pairs = findings[
+            (findings["kind"] == "content") & findings["memorized"] & findings["listed"] & findings["source"].isin(repeated)
+        ]
         named = {name for source in set(pairs["source"]) for name in versions[source].with_overlaps}
         provenance = run.clip_shards(f"corpus-{about['corpus']}").rows(named).set_index("clip_id")["provenance"]
         for first, of_group in pairs.groupby(pairs["source"].map({name: versions[name].tested[0] for name in pairs["source"]})):

@@ -26,7 +26,7 @@ MOVED = {
     "analysis.rates": "_report.rate_tables _report.calibrated_thresholds _decide.baseline _decide.answers",
     "analysis.results": "_decide.results _report.verdict_file",
     "analysis.sample_quality": "_report.sample_quality",
-    "analysis.summary": "_report.summary _report.notes _report.phrases",
+    "analysis.summary": "_report.summary _report.notes _report.phrases _report.headlines",
     "analysis.training_to_fix": "_report.training_to_fix",
     "analysis.verdict": "_report.verdict _compat.forwarding.old_verdict _report.verdict_keys",
     "audit": "_config.audit",

@@ -104,7 +104,7 @@ CALLS: dict[str, Callable[..., Any]] = {
     ),
     "exhibit_data.best_pairs": best_pairs,
     "exhibit_data.load_pairs": load_pairs,
-    "exhibits.answers.region_words": lambda now, model, level: _joined(now.answer_sentences([model], ["regions"])),
+    "exhibits.answers.region_words": lambda now, model, level: _joined(now.full_answers([model], ["regions"])),
     "exhibits.answers.scored_words": lambda now, scored, total, kind, before="": (
         f"{before}{scored} have a {kind} score" if scored < total else ""
     ),

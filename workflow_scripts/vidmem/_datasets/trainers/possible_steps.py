@@ -13,7 +13,6 @@ from itertools import pairwise, takewhile
 from typing import NamedTuple
 
 from .name_parts import split_tile, without_suffix
-from .named_prompts import prompts_in_names
 from .other_trainers import OF_RUN
 from .sample_counters import count_samples
 from .step_numbers import OF_OTHER_NUMBERS, OF_SAMPLER, OF_SAMPLING_JOB, are_dates_or_seeds, interval_of
@@ -115,7 +114,7 @@ def _advances(places: Sequence[_Place]) -> bool:
         return False
     if not _are_consecutive(values):
         return _are_regular(values) or (len(values) == 2 and "/" in places[0].after)
-    if not places[0].after and values[0] == 0 and prompts_in_names([place.path for place in places]):  # as VBench counts
+    if values[0] == 0 and not any(place.after for place in places):  # as a loop over samples counts
         return False
     if "/" in places[0].after:
         return True

@@ -293,7 +293,7 @@ def _histograms(axis: plt.Axes, sides: Sequence[np.ndarray], rate: float) -> Non
         silent = f", {len(values) - len(kept)} {lowest}" if len(kept) < len(values) else ""
         label = f"{name} (n = {len(values)}{silent})"
         kept = np.clip(kept, edges[0], edges[-1])
-        axis.hist(kept, edges, weights=weights, color=colour, alpha=0.55, label=label)
+        axis.stairs(*np.histogram(kept, edges, weights=weights), fill=True, color=colour, alpha=0.55, label=label)
     if len(sides[0]):
         used = max(rate, 1 / len(sides[0]))
         threshold = threshold_at(sides[0], used)

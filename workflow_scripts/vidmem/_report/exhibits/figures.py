@@ -11,6 +11,7 @@ from pathlib import Path
 from shutil import copyfileobj
 from typing import Any
 
+import cv2
 import matplotlib
 
 matplotlib.use("Agg")
@@ -29,9 +30,10 @@ PALETTE = [to_rgb(f"#{colour}") for colour in (
     "0173b2", "de8f05", "029e73", "d55e00", "cc78bc", "ca9161", "fbafe4", "949494", "ece133", "56b4e9")]  # fmt: skip
 """Ten colours that colour-blind readers tell apart: the palette `colorblind` of seaborn, which takes half a second to load."""
 MEMBER, HELDOUT, UNRELATED, IMAGE = PALETTE[0], PALETTE[1], PALETTE[7], PALETTE[2]
+DPI = 200
 STYLE = {
     "font.family": list(installed_families()), "font.size": 9, "axes.titlesize": 9, "axes.labelsize": 9, "legend.fontsize": 8,
-    "figure.dpi": 100, "savefig.dpi": 200, "svg.hashsalt": "vidmem", "svg.fonttype": "none", "axes.grid": True,
+    "figure.dpi": 100, "savefig.dpi": DPI, "svg.hashsalt": "vidmem", "svg.fonttype": "none", "axes.grid": True,
     "grid.alpha": 0.3, "axes.spines.top": False, "axes.spines.right": False,
 }  # fmt: skip
 
@@ -162,6 +164,7 @@ def picture_grid(
         axis.axis("off")
         axis.set(xticks=[], yticks=[])  # ticks that nobody sees take a third of the drawing
     for axis, picture, title in zip(axes.flat, pictures, titles):
+        picture = _at_most(picture, round(width * DPI))
         axis.imshow(picture, interpolation="none")  # an SVG then holds the pixels as they are, without enlarging them
         axis.set_title(title, fontsize=7.5, loc="left")
         room = width * len(picture) / picture.shape[1] / max(1, len(sides))  # inches beside each half of the picture
@@ -169,6 +172,13 @@ def picture_grid(
             at = len(picture) * (place + 0.5) / len(sides)
             axis.text(-4, at, side, rotation=90, ha="right", va="center", fontsize=min(7, 95 * room / len(side)))
     return figure
+
+
+def _at_most(picture: np.ndarray, width: int) -> np.ndarray:
+    """A picture without the pixels that its figure has no room for. Compressing them for the SVG would take seconds."""
+    if picture.shape[1] <= width:
+        return picture
+    return cv2.resize(picture, (width, max(1, round(len(picture) * width / picture.shape[1]))), interpolation=cv2.INTER_AREA)
 
 
 def above_each_other(upper: np.ndarray, lower: np.ndarray) -> np.ndarray:

@@ -58,9 +58,21 @@ def write_mp4(
         options = {"threads": "1"} | (encoder_options or _QUICK if frames.shape[1] >= 128 else {"crf": "20"})
         stream = container.add_stream("libx264", rate=max(1, round(fps)), options=options)
         stream.width, stream.height, stream.pix_fmt = *size, "yuv420p"
-        for frame in large * loops:
-            container.mux(stream.encode(av.VideoFrame.from_ndarray(frame, format=form)))
-        container.mux(stream.encode())
+        encoded = [packet for frame in large for packet in stream.encode(av.VideoFrame.from_ndarray(frame, format=form))]
+        encoded += stream.encode()
+        # A clip begins with a keyframe, so its packets can be repeated without encoding them again.
+        container.mux([*encoded, *(_delayed(packet, loop * len(large)) for loop in range(1, loops) for packet in encoded)])
+
+
+def _delayed(packet: av.Packet, n_frames: int) -> av.Packet:
+    copy = av.Packet(bytes(packet))
+    copy.stream = packet.stream
+    copy.time_base = packet.time_base
+    copy.pts = (packet.pts or 0) + n_frames
+    copy.dts = (packet.dts or 0) + n_frames
+    copy.duration = packet.duration or 1
+    copy.is_keyframe = packet.is_keyframe
+    return copy
 
 
 def flickers(frames: np.ndarray, fps: float) -> bool:

@@ -28,7 +28,7 @@ from ..notes import Model
 from ..phrases import things
 from .comparable import as_compared, check_comparable, names_prompts, paired_models, shared_kinds, unlike_settings
 from .limits import LIMITS
-from .rows import NOT_DEFINED, gate_row
+from .rows import NOT_DEFINED, TOO_FEW, gate_row
 
 NUMBERS = ("no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine")
 """Numbers in words, from 0."""
@@ -190,7 +190,7 @@ def _too_few(model: Mapping[str, Any], cells: Mapping[str, Any], holds: bool) ->
     """Words on a rise that chance may explain, or may not; what to do about it if it holds the model back."""
     count = len(cells["new"].split()) if "new" in cells else 0
     new = f"{NUMBERS[count] if count < len(NUMBERS) else count} new {things(model, count)}" if count else "the rate rose"
-    return f"{new}, too few to decide" + (f"; set a limit or add {things(model)}" if holds else "")
+    return f"{new}, {TOO_FEW}" + (f"; set a limit or add {things(model)}" if holds else "")
 
 
 def _paired(one: Mapping[str, Any], other: Mapping[str, Any], kind: str, level: float) -> dict:

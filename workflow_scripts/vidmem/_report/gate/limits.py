@@ -44,7 +44,12 @@ def why_incomplete(verdict: Mapping[str, Any], model: Mapping[str, Any]) -> list
     listed, compared = training["n_clips"], training["n_compared"]
     rule = AnswerRule(verdict["answer"]["margin"], verdict["answer"]["missing"])
     found = lacking_parts(
-        {"ok": compared, "absent": listed - compared}, model["n_failed"], model["n_prompts"], rule, model.get("unusable")
+        {"ok": compared, "absent": listed - compared},
+        model["n_failed"],
+        model["n_prompts"],
+        rule,
+        model.get("unusable"),
+        model["prompted"],
     )
     found += [doubt] if (doubt := model.get("doubt")) and model["content"].get("answer") != REPLAYS else []
     found += lost_seconds(model, rule.missing) if model["content"].get("answer") != REPLAYS else []

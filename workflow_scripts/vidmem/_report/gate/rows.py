@@ -14,6 +14,7 @@ from ..phrases import pairs_warnings, part_of, part_warning
 COLUMNS = ["model", "kind", "rule", "before", "now", "n", "counted", "new", "gone", "difference", "low", "high", "p",
            "allowed", "passes", "note", "test"]  # fmt: skip
 NOT_DEFINED = "not checked: the rate is not defined"
+TOO_FEW = "too few to decide"
 NAMED = 3
 """Most prompts of each verdict that an error names."""
 
@@ -60,11 +61,10 @@ def _lines(row: Mapping[str, Any], names: Mapping[str, str]) -> list[str]:
     change = f"{percent(row['before'])} -> {percent(row['now'])} of {row['n']} {counted} by score"
     ends = f"difference {_points(row['low'])} to {_points(row['high'])} percentage points, allowed {_points(row['allowed'])}"
     new = [f"      new: {on_one_line(names.get(name, name))}" for name in row["new"].split()]
-    return [
-        f"{head}{change}, {ends}, p = {row['p']:.3g} ({row['test']})",
-        *([f"      {row['note']}"] if row["note"] else []),
-        *new,
-    ]
+    lines = [f"{change}, {ends}, p = {row['p']:.3g} ({row['test']})", row["note"]]
+    if TOO_FEW in row["note"] and not row["passes"]:
+        lines.insert(0, f"it fails because more {counted} are flagged, and so few cannot rule out a large rise")
+    return [head + lines[0], *(f"      {line}" for line in lines[1:] if line), *new]
 
 
 def _points(share: float) -> str:

@@ -9,9 +9,10 @@ from typing import Any
 from ..._base.text import short_name
 from ..._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS
 from ..._metrics.registry import KINDS
+from ..headlines import answer_text, pooled_label
 from ..notes import Model, contested_in_words, rare_scenes_in_words
+from ..outcome import leading_answer
 from ..phrases import is_of_images, part_of
-from ..summary import answer_text
 from ..training_to_fix import KEEP_ONE, MERGE
 
 STEP = r"(|.*(?:steps?|checkpoint|ckpt|epoch|iter|iteration)[-_ =]?)(\d+)(\D*)"
@@ -23,19 +24,21 @@ WEAK_BOUND = 0.1
 
 def answer_of(model: Model) -> tuple[str, str]:
     """The answer word that leads, and the answer on a model in a few sentences."""
-    content, motion = model["content"], model["motion"]
+    word, kind = leading_answer(model)
+    found = model[kind]
     name = f"“{model['label']}”"
     if "training_runs" in model:
         name += ", over all steps,"
-    if content["answer"] == REPLAYS:
-        return REPLAYS, f"{name} has memorized training data. {answer_text(content)}"
-    if motion["answer"] == REPLAYS:
-        return REPLAYS, f"{name} copies the motion of training videos. {answer_text(motion)}"
-    if content["answer"] == NO_EVIDENCE:
-        searched = "the searched part of its training data" if part_of(model) else "training data"
-        return NO_EVIDENCE, f"This audit found no evidence that {name} copies {searched}. {answer_text(content)}"
-    why = content.get("text") or answer_text(content)  # the advice beside it has the remedy
-    return content["answer"], f"It is unclear whether {name} copies training data. {why}"
+    what = {"motion": "the motion of training videos", "regions": "regions of training data"}.get(kind, "training data")
+    if word == REPLAYS:
+        return word, f"{name} {'has memorized' if kind == 'content' else 'copies'} {what}. {answer_text(found)}"
+    if word == NO_EVIDENCE:
+        searched = "the searched part of its training data" if part_of(model) else what
+        return word, f"This audit found no evidence that {name} copies {searched}. {answer_text(found)}"
+    why = found.get("text") or answer_text(found)  # the advice beside it has the remedy
+    if kind != "content":
+        why += f" By content: {answer_text(model['content'])}"
+    return word, f"It is unclear whether {name} copies {what}. {why}"
 
 
 def to_review(model: Model) -> list[str]:
@@ -79,15 +82,9 @@ def rates_of(models: Sequence[Model]) -> tuple[list[str], list[tuple[str, bool, 
     return [*by_content, *["Motion"] * has_motion], rows
 
 
-def pooled_label(model: Model) -> str:
-    """The label of a model beside a result on all its samples, which may be those of many checkpoints."""
-    return f"{model['label']} (all steps together)" if "training_runs" in model else model["label"]
-
-
 def _memorized(memorized: Mapping[str, Any]) -> tuple[Any, Any]:
-    """The rate of memorized samples. The real items set its threshold, so their cell has the false-positive rate."""
-    test = memorized.get("test")
-    return {**memorized, "share": memorized["rate"]}, test and {"up_to": test["false_positive_rate"]}
+    """The rate of memorized samples. The real items set its threshold, so they have no rate of their own."""
+    return {**memorized, "share": memorized["rate"]}, {"words": "set the threshold"} if "test" in memorized else None
 
 
 def _with_baseline(rates: Mapping[str, Any] | None) -> tuple[Any, Any]:

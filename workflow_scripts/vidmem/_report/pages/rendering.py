@@ -14,12 +14,13 @@ from jinja2.utils import htmlsafe_json_dumps
 
 from ..._base.text import clock, percent, short_name
 from ..._metrics.registry import METRICS
+from ..headlines import answer_text, pooled_label
 from ..notes import merged_notes, notes_on, steps_question
 from ..phrases import THREE_WORDS, THREE_WORDS_INTRODUCTION, is_of_images, match_sentence
 from ..statement import out_of_scope
-from ..summary import answer_text, common_to, notes_of, region_sentence, thresholds_in_words
+from ..summary import common_to, notes_of, region_sentence, thresholds_in_words
 from .browser_trials import browser_trials
-from .first_screen import advice, answer_of, over_training, pooled_label, rates_of, to_review
+from .first_screen import advice, answer_of, over_training, rates_of, to_review
 
 PAGE = Path(__file__).parent / "page"
 HEIGHT = 64

@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import json
 import os
+import sys
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
@@ -16,6 +17,7 @@ from ..._compat.wrong_models import wrong_samples
 from ..._config.audit import Audit, audited_keys
 from ..._config.first_look import BRIEF
 from ..._report.empty_audit import nothing_compared
+from ..outdated_verdict import OUTDATED, put_aside_if_outdated
 from ..run.context import Run
 from ..run.outcome import PAGES, failed_figures
 from ..run.targets import default_paper_files
@@ -47,9 +49,8 @@ def answer_after(run: Run, rule_name: str) -> str:
             return _early_verdict(run)
         if rule_name == "write_content" and run.invocation.targets != {"content"}:
             text = Path(run.audit.root, "content.txt").read_text(encoding="utf-8")
-            if os.environ.get(BRIEF):
-                return f"The audit goes on. You can read its answer on content now, in {run.audit.root}/content.txt."
-            return f"\nThe answer on content is there. Motion and the validation are still to be done.\n\n{text}"
+            answer = text.strip().partition("\n\n")[0]
+            return f"\nThis is the answer on content. The audit goes on.\n{answer}\n"
     return ""
 
 
@@ -76,6 +77,8 @@ def _page(run: Run) -> str:
         return ""
     ending = PAGES[name]
     lines = ["", page.read_text(encoding="utf-8"), f"The same as {ending.upper()}: {page.with_suffix(f'.{ending}')}"]
+    if name == "content" and _is_verbose():
+        lines[1:2] = json.loads(page.with_suffix(".json").read_text(encoding="utf-8")).get("details", lines[1:2])
     if name == "duplicates":  # these lists have the held-out files of a split, too
         lines.append(f"Files to keep: {root}/keep-all.txt (keep.txt has only the videos and images)")
         lines.append(f"Files to delete: {root}/delete.txt")
@@ -117,14 +120,9 @@ def _audit_message(run: Run) -> str:
     verdict = _stored_verdict(audit)
     but = ", but for figures that could not be drawn" if failed_figures(run) else ""
     corrections = [f"\n{line}" for line in wrong_samples(run.config, run.command("all"))]
-    if os.environ.get(BRIEF) and not but:
-        files = [("Report:", "report.html"), ("Matches:", "tables/matches.csv"), ("Verdict:", "verdict.json")]
-        if any("checkpoints" in model for model in verdict["models"].values()):
-            files.insert(1, ("Steps:", "tables/checkpoints.csv"))
-        files.append(("Paper:", "paper/"))
-        places = [f"{what:8} {root}/{name}" for what, name in files if Path(audit.root, name).exists()]
-        return "\n".join(["", *verdict["summary"], *corrections, "", *places])
     why = nothing_compared(verdict, audit.prompted)
+    if not _is_verbose():
+        return "\n".join(["", *verdict["summary"], *corrections, *_next_steps(run, verdict)])
     left_out = [f"  left out {root}/tables/not_done.csv  (models generated elsewhere: detection, inversion)"]
     lines = [
         "",
@@ -146,16 +144,45 @@ def _audit_message(run: Run) -> str:
     return "\n".join(lines)
 
 
+def _is_verbose() -> bool:
+    """Whether `vidmem` or `snakemake` was asked for all that it has to say."""
+    return os.environ.get(BRIEF) == "" or "--verbose" in sys.argv
+
+
+def _next_steps(run: Run, verdict: Mapping[str, Any]) -> list[str]:
+    root = relative(run.audit.root, run.invocation.start_folder)
+    if not any(job.rule_name == "write_report" for job in run.plan.jobs()):
+        return [f"The verdict is in {root}/verdict.json"]
+    lines = [f"The papers' tables and figures: {root}/paper/"] if default_paper_files(run) else []
+    has_pairs = any(model["content"]["worst"] for model in verdict["models"].values())
+    return [*lines, f"{'Look at the pairs' if has_pairs else 'Read more'}: {root}/report.html"]
+
+
+def outdated_message(run: Run) -> str:
+    """Put aside a verdict that this run contradicts, and say so; '' if there is none."""
+    root = Path(run.audit.root)
+    if not put_aside_if_outdated(root):
+        return ""
+    return (
+        f"The verdict and the report of the last audit no longer hold, and are now {root}/{OUTDATED}*.\n"
+        f"Make them again with: {run.command('all')}"
+    )
+
+
 def _stored_verdict(audit: Audit) -> dict[str, Any]:
     return current_verdict(json.loads(Path(audit.root, "verdict.json").read_text(encoding="utf-8")))
 
 
 def _verbose_lines(verdict: Mapping[str, Any]) -> list[str]:
     """The summary with every note. The verdict of an earlier release has only the summary that it stored."""
-    from ..._report.summary import verbose_lines
+    from ..._report.summary import SHOWN, summary_of_audit
 
     models = list(verdict["models"].values())
-    return verbose_lines(models) if all("note_data" in model for model in models) else verdict["summary"]
+    return (
+        summary_of_audit(models, [*SHOWN], verbose=True)
+        if all("note_data" in model for model in models)
+        else verdict["summary"]
+    )
 
 
 def _early_verdict(run: Run) -> str:

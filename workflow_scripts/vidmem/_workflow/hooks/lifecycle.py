@@ -12,6 +12,7 @@ from ..._config.audit import FLOW_FOLLOWS
 from ..checks.machine import check_folder, check_gpus, check_installed
 from ..checks.needs import check_needs
 from ..checks.settings import check_index, check_name_pattern, check_sources, check_targets, show_inventory, show_reading
+from ..outdated_verdict import remove_outdated
 from ..reruns.contents import InputContents
 from ..reruns.finished import has_other_parameters
 from ..reruns.safeguards import check_job_arrays, check_plan, sees_outdated_results, warn_of_unchecked_plan
@@ -29,7 +30,7 @@ from ..snakemake_internals.patches.module_start import start_module
 from ..snakemake_internals.patches.plan_hooks import add_plan_hooks
 from ..snakemake_internals.patches.rerun_triggers import set_rerun_triggers
 from ..snakemake_internals.patches.scheduler_timer import pace_scheduler
-from .answer import answer_after, answer_without_jobs, closing_message, failure_message
+from .answer import answer_after, answer_without_jobs, closing_message, failure_message, outdated_message
 from .display import Display
 from .executors import fork_local_jobs, patch_slurm, watch_slurm
 from .job_logs import gather_logs, warn_of_cache
@@ -78,7 +79,10 @@ class Hooks:
         """Print the answer, and end with its status."""
         self._end()
         warn_of_cache(self._run.plan)
-        print(closing_message(self._run))
+        is_audited = any(job.rule_name == "write_verdict" for job in self._run.plan.jobs())
+        remove_outdated(Path(self._run.audit.root))
+        outdated = "" if is_audited else outdated_message(self._run)
+        print(closing_message(self._run), *filter(None, [outdated]), sep="\n")
         check_outcome(self._run)
         gather_logs(self._run)
         exit_with_answer(self._run)
@@ -87,6 +91,8 @@ class Hooks:
         """Say how to go on after Ctrl-C, or what may have caused the failure."""
         self._end()
         print(self._display.message_if_stopped() or failure_message(self._run))
+        if outdated := outdated_message(self._run):
+            print(outdated)
         warn_of_cache(self._run.plan)
 
     def trigger_if_needed(self, wildcards: object) -> list[str]:

@@ -20,6 +20,7 @@ from .first_pass import first_pass_by_size, with_chosen_first_pass
 from .folder_audit import (
     FEW_FILES,
     completed_config,
+    has_results,
     labels_section,
     name_of,
     reading_keys,
@@ -77,7 +78,8 @@ def write_settings(given: argparse.Namespace) -> Path:
     stored = yaml.safe_load(file.read_text(encoding="utf-8")) if file.is_file() else {}
     former = {source["name"]: source for source in stored.get("corpora", {}).get("training", {}).get("sources", ())}
     paths = {side: seen_from(file.parent, str(folder)) for side, folder in folders.items()}
-    if (file.parent / "audit.yaml").exists() or (stored and paths != {side: keys["path"] for side, keys in former.items()}):
+    is_of_others = stored and paths != {side: keys["path"] for side, keys in former.items()}
+    if (file.parent / "audit.yaml").exists() or (is_of_others and has_results(file.parent)):
         raise VidmemError("a new name for other folders", "other results", str(file.parent), "add --name NAME")
     keys = argparse.Namespace(**vars(given), grid=None, held_out_levels=given.against_levels)
     settings = settings_of_sides(

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import argparse
+import json
 import os
 import re
 import sys
 from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
 from math import isqrt
 from pathlib import Path
 from typing import Any
@@ -143,7 +145,12 @@ def configuration_of(given: argparse.Namespace, others: Sequence[str], file: Pat
     own = [*settings["corpora"]["training"]["sources"], *(one for one in settings["models"].values() if one["kind"] == "files")]
     for keys in own:
         keys["path"] = seen_from(file.parent, keys["path"])
-    _check_same(file, stored, settings)
+    try:
+        _check_same(file, stored, settings)
+    except VidmemError:
+        if has_results(file.parent):
+            raise
+        return configuration_of(given, others, file, {})
     for name in map(name_of, labels):
         settings["models"][name] |= _first_frames(given, known.get(name, {}), file)
     if kept := _kept_keys(own, given):
@@ -401,6 +408,15 @@ def _training_items(settings: _Keys) -> list[Item]:
 
 def footage_of(source: _Keys) -> list[Item]:
     return [item for item in LAYOUTS[source["kind"]].items(source) if not item.problem]
+
+
+def has_results(root: Path) -> bool:
+    """Whether a run has something to lose. One that stopped before it read anything, or that compared nothing, has not."""
+    with suppress(OSError, ValueError, KeyError):
+        if answers := [path for name in ("verdict.json", "content.json") if (path := root / name).exists()]:
+            models = (model for path in answers for model in json.loads(path.read_bytes())["models"].values())
+            return any(model["content"]["share"] is not None for model in models) or (root / "models").exists()
+    return any(root.glob("**/data/*/*"))
 
 
 def _check_same(file: Path, stored: _Keys, settings: _Keys) -> None:

@@ -37,7 +37,7 @@ withData((data) => {
   const pairOf = (row, kind, match) => {
     const finding = findingOf(match, kind), limit = data.counts[row.model].limits[kind];
     const why = match.dismissed ? "A person dismissed it." : match.verified ? "" : match.shared ? `It shows a template that ${match.shared} training items or more share.`
-      : match.memorized ? "It is memorized, but the pixels verify no copy."
+      : match.memorized ? (kind === "motion" ? "The pair is also a verified copy." : "It is memorized, but the pixels verify no copy.")
       : match.contested ? "The pixels agree, but another training item is nearly as close. It may be a copy."
       : match.rare ? "Few training files show this scene. The sample is memorized if they come from one recording or person."
       : match.scene ? "The pixels show one scene, but no copy." : !match.verdict || kind !== "content" ? ""

@@ -6,6 +6,7 @@ because the rules choose which copy of the library they use. If the words of a l
 
 from __future__ import annotations
 
+import argparse
 import atexit
 import gc
 import logging
@@ -53,6 +54,8 @@ if __name__ == "__main__":
     gc.set_threshold(50_000)  # planning, too, makes many small objects that stay
     gc.enable()
     atexit.register(gc.freeze)  # else Python searches all objects several times while it ends
+    # Above the one line on a wrong option, Snakemake's usage would take two hundred.
+    argparse.ArgumentParser.print_usage = lambda *_, **__: None  # type: ignore[method-assign]
     cli.print = _print_unless_routine
     logging.getLogger("snakemake.logging").addFilter(_shorten)
     cli.main()
