@@ -12,7 +12,14 @@ include: "rules/library.smk"
 
 from vidmem._workflow.hooks.lifecycle import Hooks
 from vidmem._workflow.run.context import read_run
-from vidmem._workflow.run.targets import default_paper_files, figure_files, outlived_figures, paper_files, table_files
+from vidmem._workflow.run.targets import (
+    default_paper_files,
+    experiment_files,
+    figure_files,
+    outlived_figures,
+    paper_files,
+    table_files,
+)
 from vidmem._workflow.run.user_files import existing
 from vidmem._workflow.snakemake_internals.invocation import Invocation
 
@@ -82,7 +89,8 @@ rule all:
 
 rule paper:
     input:
-        paper_files(audit),
+        paper_files(audit) if audit.models or not audit.inversions else [],
+        experiment_files(audit),
         hooks.trigger_if_needed,
 
 
@@ -103,6 +111,7 @@ rule figures:
 
 rule inversion:
     input:
+        experiment_files(audit),
         table_files(audit, "inversion"),
         figure_files(audit, "inversion"),
         hooks.trigger_if_needed,

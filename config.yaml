@@ -47,39 +47,16 @@ models:
 
 # InvMM: how far from the prior must the initial noise be to reproduce an image? configs/invmm-factors.yaml has the full study.
 inversions:
-  pixels: &pixels
-    corpus: default
-    pipeline: DDPMPipeline
-    path: reference_models/unconditional-image
-    preset: fast
-    size: [32, 32]
-    images_each: 2
-    study: {factor: training_steps, level: 9000}
-  pixels-early:
-    <<: *pixels
-    path: reference_models/unconditional-image/at-1000
-    images_each: 1
-    study: {factor: training_steps, level: 1000}
   text:
+    label: Reference text-to-image
     corpus: default
     pipeline: StableDiffusionPipeline
     path: reference_models/text-to-image
     preset: fast
     mode: caption
     size: [32, 32]
-    images_each: 1
-  clips:
-    corpus: default
-    pipeline: TextToVideoSDPipeline
-    path: reference_models/text-to-video
-    preset: small
-    mode: caption
-    size: [32, 32]
-    frames: 8
-    splits: [member, heldout]
-    images_each: 1
-    slots: 2  # four videos at once would need 0.4 GiB more
-    plan: {steps: 30, batch: 4, check_every: 15, sampler_steps: 10}
+    groups: {duplicated: {min_copies: 16}, held-out: {split: heldout}}
+    images_each: 10
 
 # Mitigation (Wen et al.): does an optimized prompt embedding stop memorization of the most duplicated videos, and at what cost?
 mitigations:

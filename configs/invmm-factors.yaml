@@ -1,4 +1,4 @@
-# What an inversion score depends on: training steps, duplication, samplers, conditioning; and memorization versus membership.
+# What an inversion score depends on: training steps, duplication, samplers, conditioning, and the weight of the divergence.
 #   vidmem configs/invmm-factors.yaml -- inversion
 # Results: docs/results/invmm-factors.
 run: invmm-factors
@@ -80,6 +80,17 @@ inversions:
   sampler-euler-20: {<<: *sampled, plan: {sampler: EulerDiscreteScheduler, sampler_steps: 20}, study: {factor: sampler, level: Euler 20}}
   # A test costs ten times as much, so this has fewer images. It is not a study level, because levels need the same images.
   sampler-ddim-200: {<<: *sampled, images_each: 1, plan: {sampler_steps: 200}, study: {}}
+
+  # The paper's ablation of the adaptive weight.
+  weight-0: &weighted
+    <<: *pixels
+    path: ../reference_models/unconditional-image
+    groups: {duplicated: {min_copies: 16}, held-out: {split: heldout}}
+    images_each: 10
+    plan: {fixed_weight: 0}
+    study: {factor: weight, level: fixed at 0}
+  weight-1: {<<: *weighted, plan: {fixed_weight: 1}, study: {factor: weight, level: fixed at 1}}
+  weight-adaptive: {<<: *weighted, plan: {}, study: {factor: weight, level: adaptive}}
 
   # Videos: the KL divergence spans channels, frames and pixels; the acceptance test compares frames in order.
   clips:

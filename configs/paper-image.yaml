@@ -30,6 +30,12 @@ corpora:
     size: [512, 512]
     sources:
       - {name: laion, kind: laion, path: ../data/laion/images, split: image}
+  laion-inverted:
+    frames: 1
+    size: [512, 512]
+    sources:
+      - {name: laion, kind: laion, path: ../data/laion/images, split: image}
+      - {name: normal, kind: laion, path: ../data/laion/normal-images, split: image}
 
 models:
   sd-1-4: &prompted
@@ -69,7 +75,7 @@ models:
 # float32, because the official loss weights the last noise level by 24,780 (DDPM) or 214 (docs/reference/methods).
 inversions:
   # The authors inverted an EMA checkpoint of their own training; this is the published model of the same data.
-  ddpm-cifar10:
+  ddpm-cifar10: &pixels
     label: DDPM, CIFAR-10
     corpus: cifar10
     pipeline: DDPMPipeline
@@ -80,6 +86,13 @@ inversions:
     size: [32, 32]
     images_each: 200
     slots: 64
+    groups:  # the authors' lists; without them, training and test images are drawn by the seed
+      memorized: {list: ../data/cifar10/memorized-ids.txt, optional: true}
+      normal: {list: ../data/cifar10/normal-ids.txt, optional: true}
+    study: {factor: weight, level: adaptive}
+  # Figure 3: the same images with a fixed weight of the KL divergence.
+  ddpm-weight-0: {<<: *pixels, plan: {fixed_weight: 0}, study: {factor: weight, level: fixed at 0}}
+  ddpm-weight-1: {<<: *pixels, plan: {fixed_weight: 1}, study: {factor: weight, level: fixed at 1}}
   ldm-celeba-hq: &latent
     label: LDM, CelebA-HQ
     corpus: celeba-hq
@@ -105,7 +118,8 @@ inversions:
       file: ../data/models/ldm-ffhq-256.ckpt
   sd-1-4-inverted: &text
     label: Stable Diffusion 1.4
-    corpus: laion
+    corpus: laion-inverted
+    groups: {confirmed: {source: laion}, normal: {source: normal}}
     pipeline: StableDiffusionPipeline
     path: CompVis/stable-diffusion-v1-4
     revision: 133a221b8aa7292a167afc5127cb63fb5005638b
@@ -114,6 +128,8 @@ inversions:
     size: [512, 512]
     images_each: 100
     slots: 2
+  # Table 1: detection with the caption as a fixed prompt.
+  sd-1-4-caption: {<<: *text, mode: caption}
   # The weights that the official code inverted (v2-1_512-ema-pruned, 512 px) in diffusers format; a mirror, as above.
   sd-2-1-inverted:
     <<: *text
@@ -147,6 +163,12 @@ obtain:
     python -c "import pandas; pandas.read_csv('data/laion/memorized_laion_prompts.csv', sep=';').to_csv('data/laion/urls.csv')" &&
     uvx --python 3.12 img2dataset --url_list data/laion/urls.csv --input_format csv --url_col URL --caption_col Caption --output_format files
     --output_folder data/laion/images --resize_mode no --disable_all_reencoding True
+  ../data/laion/normal-images: >-
+    python -c "import pandas; pandas.read_csv('data/laion/unmemorized_laion_prompts.csv', sep=';').to_csv('data/laion/normal.csv')" &&
+    uvx --python 3.12 img2dataset --url_list data/laion/normal.csv --input_format csv --url_col URL --caption_col Caption --output_format files
+    --output_folder data/laion/normal-images --resize_mode no --disable_all_reencoding True
+  ../data/cifar10/memorized-ids.txt: &ids "https://github.com/Maryeon/InvMM links it; save one index of the training set on each line"
+  ../data/cifar10/normal-ids.txt: *ids
   ../data/laion/memorized_laion_prompts.csv: >-
     curl -fL --create-dirs -o data/laion/memorized_laion_prompts.csv
     https://raw.githubusercontent.com/ml-research/localizing_memorization_in_diffusion_models/c8de0c620ec511cdb9e937905d1503cd9758910b/prompts/memorized_laion_prompts.csv
@@ -160,6 +182,6 @@ obtain:
     mkdir -p data/models && curl -fL -o data/models/ffhq.zip https://ommer-lab.com/files/latent-diffusion/ffhq.zip &&
     unzip -p data/models/ffhq.zip model.ckpt > data/models/ldm-ffhq-256.ckpt
 estimate:
-  clips: {cifar10: 60000, celeba-hq: 30000, ffhq: 70000, laion: 500}
+  clips: {cifar10: 60000, celeba-hq: 30000, ffhq: 70000, laion: 500, laion-inverted: 1000}
   heldout: {cifar10: 10000}
   prompts: {sd-1-4: 500, sd-2-1: 500, sd-3-5: 500}

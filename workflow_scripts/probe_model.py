@@ -15,7 +15,7 @@ def probe_model(inputs, params, corpora: dict, name: str, device, threads: int, 
     from vidmem._datasets.clip_frames import Frames
     from vidmem._models.inversion.chance import COLUMNS, COMPARED, chance_rows, middle_frames, plain_sample_count
     from vidmem._models.inversion.inputs import load_describer, load_model, load_targets, plain_samples
-    from vidmem._models.inversion.membership import membership_scores
+    from vidmem._models.inversion.membership import guidance_magnitude, membership_scores
     from vidmem._models.inversion.plans import configured_plan
     from vidmem._models.loading import frozen
     from vidmem._models.saved_files import with_commits
@@ -24,7 +24,7 @@ def probe_model(inputs, params, corpora: dict, name: str, device, threads: int, 
     inversion, seed = params.inversion, params.seed
     model = load_model(with_commits(inversion, inputs.model) | {"offload": offload}, device)
     plan = configured_plan(inversion)
-    compared = inversion | {"splits": ["member", "heldout", "image"], "images_each": COMPARED}
+    compared = inversion | {"splits": ["member", "heldout", "image"], "images_each": COMPARED, "groups": {}}
     frames = Frames.listed([inputs.corpus], corpora)
     (chosen, targets), (clips, every) = (load_targets(frames, spec, seed) for spec in (inversion, compared))
     trained = clips[clips["split"] != "heldout"].sort_values("copies", ascending=False)
@@ -32,13 +32,17 @@ def probe_model(inputs, params, corpora: dict, name: str, device, threads: int, 
     describe = load_describer(inputs.weights, inversion["descriptor"], threads)
     with frozen(model.pipeline):
         evidence = membership_scores(model, targets, seed, plan.mode)
+        if plan.mode == "caption":
+            evidence["magnitude"] = np.array([guidance_magnitude(model, target, seed) for target in targets])
         count, first_frames = plain_sample_count(len(targets[0].frames)), [given[one] for one in trained["clip_id"]]
         samples = plain_samples(model, plan, captions, count, seed, first_frames)
     pictures = (middle_frames(samples), middle_frames([target.frames for target in every]))
     found, known = (describe(middle).astype(np.float32) for middle in pictures)
     splits, rule = clips["split"].to_numpy(), plan.acceptance
     rows = chance_rows(name, found, known, splits, rule.samples, rule.threshold, IntervalRule(**params.interval))
-    about = chosen[["clip_id", "copies", "split"]].rename(columns={"clip_id": "image_id"}).reset_index(drop=True)
+    about = (
+        chosen.filter(["clip_id", "copies", "split", "group"]).rename(columns={"clip_id": "image_id"}).reset_index(drop=True)
+    )
     save_table(output.evidence, about.assign(model=name, **evidence))
     save_table(output.chance, pd.DataFrame(rows, columns=COLUMNS))
 

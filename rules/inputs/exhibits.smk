@@ -129,13 +129,13 @@ SECTIONS = {
 
 def exhibits_of(subject):
     """Tables and figures of a subject, with what a report says of each."""
-    if subject == "paper":
-        return [
-            in_report(f"paper/{name}", entry.caption, "The video paper", exhibit=entry.number, what=entry.what)
-            for name, entry in exhibits.PAPER.items()
-        ]
+    of_papers = [
+        in_report(f"paper/{name}", entry.caption, "The papers", exhibit=entry.number, what=entry.what)
+        for name, entry in (exhibits.PAPER | exhibits.experiments_of(audit)).items()
+        if entry.subject == subject
+    ]
     kinds = (("tables", "csv", exhibits.TABLES), ("figures", "png", exhibits.FIGURES))
-    return [
+    return of_papers + [
         in_report(f"{folder}/{name}.{ending}", entry.caption, folder.capitalize(), exhibit=entry.number, what=entry.what)
         for folder, ending, entries in kinds
         for name, entry in entries.items()

@@ -26,6 +26,12 @@ corpora:
     size: [32, 32]
     sources:
       - {name: laion, kind: laion, path: ../../data/laion/images, split: image}
+  laion-inverted:
+    frames: 1
+    size: [32, 32]
+    sources:
+      - {name: laion, kind: laion, path: ../../data/laion/images, split: image}
+      - {name: normal, kind: laion, path: ../../data/laion/normal-images, split: image}
 
 models:
   sd-1-4: &prompted
@@ -54,7 +60,7 @@ models:
     guidance: 4.5
 
 inversions:
-  ddpm-cifar10:
+  ddpm-cifar10: &pixels
     label: DDPM, CIFAR-10
     corpus: cifar10
     pipeline: DDPMPipeline
@@ -65,6 +71,13 @@ inversions:
     images_each: 1
     slots: 2
     plan: &short {steps: 4, batch: 2, check_every: 2, samples: 2, sampler_steps: 2}
+    groups:  # the authors' lists; without them, training and test images are drawn by the seed
+      memorized: {list: ../../data/cifar10/memorized-ids.txt, optional: true}
+      normal: {list: ../../data/cifar10/normal-ids.txt, optional: true}
+    study: {factor: weight, level: adaptive}
+  # Figure 3: the same images with a fixed weight of the KL divergence.
+  ddpm-weight-0: {<<: *pixels, plan: {<<: *short, fixed_weight: 0}, study: {factor: weight, level: fixed at 0}}
+  ddpm-weight-1: {<<: *pixels, plan: {<<: *short, fixed_weight: 1}, study: {factor: weight, level: fixed at 1}}
   ldm-celeba-hq: &latent
     label: LDM, CelebA-HQ
     corpus: celeba-hq
@@ -91,7 +104,8 @@ inversions:
       file: ../../data/models/ldm-ffhq-256.ckpt
   sd-1-4-inverted: &text
     label: Stable Diffusion 1.4
-    corpus: laion
+    corpus: laion-inverted
+    groups: {confirmed: {source: laion}, normal: {source: normal}}
     pipeline: StableDiffusionPipeline
     path: ../../data/checkpoints/StableDiffusionPipeline
     preset: sd1
@@ -100,6 +114,8 @@ inversions:
     images_each: 1
     slots: 2
     plan: &guided {steps: 4, batch: 2, check_every: 2, samples: 2, sampler_steps: 2, scales: [1.0, 2.0]}
+  # Table 1: detection with the caption as a fixed prompt.
+  sd-1-4-caption: {<<: *text, mode: caption}
   sd-2-1-inverted:
     <<: *text
     label: Stable Diffusion 2.1, 512 px

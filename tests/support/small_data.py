@@ -111,6 +111,10 @@ def laion(data: Path) -> None:
     write_rows(data / "laion/memorized_laion_prompts.csv", known, ";")
     others = [{"": n, "Caption": CAPTIONS[n], "URL": f"https://example.org/{n}.jpg", "Index": n} for n in range(6, 12)]
     write_rows(data / "laion/unmemorized_laion_prompts.csv", others, ";")
+    normal = [{"url": row["URL"], "caption": row["Caption"], "key": f"{n:09d}"} for n, row in enumerate(others[:2])]
+    for number, row in enumerate(normal):
+        write_picture(data / f"laion/normal-images/00000/{row['key']}.jpg", 70 + number)
+    pd.DataFrame(normal).assign(status="success").to_parquet(data / "laion/normal-images/00000.parquet")
 
 
 def cifar10(data: Path) -> None:
@@ -120,6 +124,8 @@ def cifar10(data: Path) -> None:
         pictures = [cv2.resize(scene(number, 1)[0], (32, 32), interpolation=cv2.INTER_AREA) for number in numbers]
         (folder / f"{name}.bin").write_bytes(b"".join(b"\1" + picture.transpose(2, 0, 1).tobytes() for picture in pictures))
     (folder / "batches.meta.txt").write_text("airplane\nautomobile\n")
+    (folder.parent / "memorized-ids.txt").write_text("0\n2\n")
+    (folder.parent / "normal-ids.txt").write_text("1\n3\n")
 
 
 def faces(data: Path) -> None:

@@ -45,6 +45,7 @@ LISTED = {
     "celeba-hq": {("celeba-hq", "member", "ok"): 4},
     "ffhq": {("ffhq", "member", "ok"): 4},
     "laion": LAION,
+    "laion-inverted": LAION | {("normal", "image", "ok"): 2},
     "openvid": {("openvid", "member", "ok"): 6},
     "mine": {("clips", "member", "ok"): 3, ("clips", "heldout", "ok"): 2},
 }

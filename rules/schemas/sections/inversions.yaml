@@ -76,9 +76,28 @@ $defs:
         enum: ["", none, empty, caption, prompt, embedding]
         default: ""
       splits: {expert: true, $ref: "#/$defs/splits", description: Splits to draw images from.}
+      groups:
+        expert: true
+        description: >-
+          The images to invert and compare: a list with the columns image and group, or the conditions of each group by its
+          name. The groups normal and held-out are the negatives.
+        type: [string, object]
+        minLength: 1
+        propertyNames: {$ref: "#/$defs/slug"}
+        additionalProperties:
+          type: object
+          additionalProperties: false
+          minProperties: 1
+          dependentRequired: {optional: [list]}
+          properties:
+            source: {type: string, description: Name of a source of the corpus.}
+            split: {enum: [member, image, heldout], description: Split of its images.}
+            min_copies: {type: integer, minimum: 1, description: Least number of copies in training.}
+            list: {type: string, description: "File with names, ids or CIFAR-10's indices: as lines, a JSON list or a .npy."}
+            optional: {type: boolean, description: Whether the inversion goes without any groups if this list is absent.}
       images_each:
         expert: true
-        description: Images per duplication count; 0 takes all.
+        description: Images of each group, or without groups of each duplication count; 0 takes all.
         type: integer
         minimum: 0
         default: 3
@@ -97,7 +116,9 @@ $defs:
         default: {}
         dependentRequired: {factor: [level], level: [factor]}
         properties:
-          factor: {enum: [training_steps, sampler, guidance, conditioning, preset], description: What the study varies.}
+          factor:
+            description: What the study varies.
+            enum: [training_steps, sampler, guidance, conditioning, preset, weight]
           level: {type: [number, string], description: Value of the factor. Numbers are ordered.}
       offload:
         expert: true
@@ -128,6 +149,7 @@ $defs:
           batch: {type: integer, minimum: 1, description: Noise and timestep draws per image and step (B).}
           rate: {type: number, exclusiveMinimum: 0, description: Learning rate of Adam.}
           check_every: {type: integer, minimum: 1, description: Steps between acceptance tests (C).}
+          fixed_weight: {type: number, minimum: 0, description: "Weight of the KL divergence, in place of the adaptive one."}
           start: {type: number, exclusiveMinimum: 0, description: Initial weight of the KL divergence.}
           delta: {type: number, minimum: 0, description: Increase of the KL weight per step.}
           stall: {type: number, minimum: 0, description: The weight halves if the loss falls by less than this (ksi).}

@@ -42,14 +42,19 @@ def digest_script(scripts: Path, name: str, *modules: str) -> str:
     """
     digest, library = hashlib.sha256((scripts / f"{name}.py").read_bytes()), library_of(scripts)
     for module in sorted({*script_modules(scripts, name), *imported_modules(library, modules)}):
-        digest.update(_source(f"{library}/{module}.py"))
+        digest.update(_source_digest(f"{library}/{module}.py"))
     digest.update(digest_all_plugins().encode())
     return digest.hexdigest()[:DIGITS]
 
 
 @cache
+def _source_digest(path: str) -> bytes:
+    """Digest of a module, which is in the digests of many scripts."""
+    return hashlib.sha256(_source(path)).digest()
+
+
+@cache
 def _source(path: str) -> bytes:
-    """Content of a module, which is in the digests of many scripts."""
     return Path(path).read_bytes()
 
 
@@ -118,7 +123,8 @@ def relative_imports(library: Path, module: str) -> tuple[str, ...]:
 
 def _named(library: Path, base: str, listed: str) -> list[str]:
     """Modules that one import names: `base` itself, or names in it."""
-    candidates = [base, *(f"{base}/{name}" for name in re.findall(r"\w+", listed))]
+    names = re.findall(r"\w+", listed) if os.path.isdir(f"{library}/{base}") else []
+    candidates = [base, *(f"{base}/{name}" for name in names)]
     return [posixpath.normpath(path) for path in candidates if os.path.isfile(f"{library}/{path}.py")]
 
 

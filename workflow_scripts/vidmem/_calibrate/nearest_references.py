@@ -24,7 +24,6 @@ from .._sources.table import Sources
 
 DEPTH = 256  # best references kept for each query clip; a query clip with more near-duplicates than that gets no score
 QUERY_CLIPS = 128  # query clips in a block, which bounds its memory
-OPEN_QUERY_CLIPS = 16  # the same for references that are open already, where a further scan costs little
 
 
 class Footage(NamedTuple):
@@ -123,7 +122,8 @@ def _candidates(
     queries: ClipFeatures, names: Sequence[str], references: ReferenceShards, rule: MotionRule, most: int
 ) -> Iterator[tuple[MotionBlock, Candidates]]:
     """Query clips in blocks, and their candidates. Stored shards are opened once for all blocks, which must then be held."""
-    for batch in in_blocks(names, OPEN_QUERY_CLIPS) if isinstance(references, OpenReferences) else [names]:
-        blocks = [block_of(queries, some, rule, query=True) for some in in_blocks(batch, QUERY_CLIPS)]
+    groups = in_blocks(names, QUERY_CLIPS)
+    for held in ([group] for group in groups) if isinstance(references, OpenReferences) else [groups]:
+        blocks = [block_of(queries, group, rule, query=True) for group in held]
         requests = [MotionRequest(block, rule, [rule.filter.sides], most) for block in blocks]
         yield from zip(blocks, scan_motion(requests, references), strict=True)

@@ -5,10 +5,13 @@ This module uses the standard library only, because the workflow imports it in e
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterable, Mapping, Sequence
 from functools import cached_property
 from pathlib import Path
+from typing import Any
 
+from .._base.code_digest import digest_files
 from .._compat.formats import measured
 from .coverage import has_only_pairs, is_whole, searched_corpora
 from .first_pass import stored_estimator, stored_preset
@@ -511,4 +514,19 @@ def sscd_weights(preset: str) -> str:
 
 def inversion_keys(inversion: Config) -> Config:
     """Keys of an inversion that change its scores."""
-    return _stated(inversion, NOT_INVERTED)
+    keys = _stated(inversion, NOT_INVERTED)
+    if absent_group_lists(inversion):
+        del keys["groups"]
+    return keys | ({"listed": digest_files(*lists)} if (lists := _group_lists(keys)) else {})
+
+
+def _group_lists(inversion: Config) -> list[str]:
+    groups = inversion.get("groups", {})
+    return [groups] if isinstance(groups, str) else sorted(own["list"] for own in groups.values() if "list" in own)
+
+
+def absent_group_lists(inversion: Mapping[str, Any]) -> list[str]:
+    """The optional lists of an inversion's groups that the user does not have. It then draws its images without groups."""
+    groups = inversion.get("groups")
+    lists = [own["list"] for own in groups.values() if own.get("optional")] if isinstance(groups, Mapping) else []
+    return [path for path in lists if not os.path.isfile(path)]

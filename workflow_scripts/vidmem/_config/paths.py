@@ -21,6 +21,7 @@ PATH_KEYS = (
         *(f"{part}.*.path" for part in ("components", "adapters", "words")),
     )),
     "models.*.prompts.file", "models.*.first_frames", "cache.path", "split.out",
+    "inversions.*.groups", "inversions.*.groups.*.list",
     "weights.*.path", "detection.negatives.file", "labels.file", "curation.lists.*.path", "motion.background.file",
 )  # fmt: skip
 """Keys of a configuration whose value is a file or a folder to read; a star stands for any name or place."""

@@ -34,6 +34,8 @@ SHOWN = {"content": "content", "motion": "motion", REGIONS: "regions"}
 """Kind of a verdict -> what people see of it."""
 LONGEST = 64
 """Letters of a clip's name in the summary; a longer one is cut in its middle."""
+_ONLY_COPIES = re.compile(r"verified cop(y|ies)(, motion included)?\.$")
+"""The end of an answer below which copies need no heading."""
 _MOST_PAIRS = 5
 _MOST_NAMED = 3
 """Pairs under each heading where samples are named beside the copies, so that all fits a screen."""
@@ -68,7 +70,7 @@ def summary_of_audit(models: Sequence[Model], kinds: Sequence[str], verbose: boo
         answers = headline(models[0], kinds) if len(models) == 1 else answer_table(models, kinds)
         answers += [line for warning in pairs_warnings(models) if "motion" in kinds for line in wrapped(warning)]
     pairs = _pairs(models, kinds, names_samples=verbose or len(models) == 1)
-    if len(answers) == 1 and pairs[:1] == ["Copies:"]:  # the line above has just said so
+    if pairs[:1] == ["Copies:"] and _ONLY_COPIES.search(" ".join(map(str.strip, answers))):
         del pairs[0]
     paragraphs = [
         [*run_answer_lines(models), *answers, *_part_lines(models), *pairs, *_note_lines(models, kinds, verbose)],

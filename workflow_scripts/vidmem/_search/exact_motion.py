@@ -159,8 +159,12 @@ def search_motion(
     found = [no_candidates(len(queries.clip_ids), top) for _ in sides]
     if list(sides) == ["either"] and rule.pairing == "max":
         queries = _without_natural(queries, rule.k)
-        blocks = (_without_natural(block, rule.k) for block in blocks)
-    for names, scores in _in_batches((block.clip_ids, clip_scores(queries, block, rule, sides)) for block in blocks):
+        blocks = map(partial(_without_natural, k=rule.k), blocks)
+
+    def scored(block: MotionBlock) -> tuple[list[str], list[np.ndarray]]:
+        return block.clip_ids, clip_scores(queries, block, rule, sides)
+
+    for names, scores in _in_batches(map(scored, blocks)):  # a generator would hold each block while the next is made
         order = np.argsort(names, kind="stable")  # so that a tie goes to the lower clip id
         best = (named(best_columns(of_side[:, order], top), sorted(names)) for of_side in scores)
         found = [*map(merge_candidates, found, best)]

@@ -13,6 +13,7 @@ from itertools import pairwise, takewhile
 from typing import NamedTuple
 
 from .name_parts import split_tile, without_suffix
+from .named_prompts import prompts_in_names
 from .other_trainers import OF_RUN
 from .sample_counters import count_samples
 from .step_numbers import OF_OTHER_NUMBERS, OF_SAMPLER, OF_SAMPLING_JOB, are_dates_or_seeds, interval_of
@@ -114,7 +115,9 @@ def _advances(places: Sequence[_Place]) -> bool:
         return False
     if not _are_consecutive(values):
         return _are_regular(values) or (len(values) == 2 and "/" in places[0].after)
-    if values[0] == 0 and not any(place.after for place in places):  # as a loop over samples counts
+    # A loop over samples counts from 0: behind one word, or behind each prompt, as VBench does.
+    has_one_name = len({place.before for place in places}) == 1
+    if not places[0].after and values[0] == 0 and (has_one_name or prompts_in_names([place.path for place in places])):
         return False
     if "/" in places[0].after:
         return True

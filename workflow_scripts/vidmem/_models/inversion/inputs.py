@@ -25,6 +25,7 @@ from ..loading import load_pipeline
 from ..placement import placed_pipeline
 from .adapters import InvertibleModel
 from .engine import Target
+from .groups import Groups
 from .outcome import choose_targets
 from .plans import InversionPlan
 
@@ -82,15 +83,19 @@ def load_targets(
     """
     length = inversion["frames"]
     draw = partial(choose_targets, splits=inversion["splits"], each=inversion["images_each"], seed=seed)
+    groups = Groups(inversion)
     drawn: list[pd.DataFrame] = []
     n_usable = 0
     short = 0
     for name, of_set in sets_of(pictures).items():
-        for table in map(usable, of_set.each()):
+        for table in map(usable, map(groups.members, of_set.each())):
             n_usable += len(table)
             short += int((table["count"] < length).sum())
             drawn = [draw(stacked([*drawn, table[table["count"] >= length].assign(set=name)]))]
     (chosen,) = drawn
+    groups.check_complete()
+    if lost := [name for name in groups.names if name not in chosen["group"].to_numpy()]:
+        raise VidmemError("usable images in every group", f"none in {lost[0]!r}", "inversion.groups", "frames, splits")
     if not len(chosen):
         got = f"{n_usable} usable clips, {n_usable - short} of them of {length} frames or more"
         raise VidmemError(f"clips of the splits {inversion['splits']} with {length} frames", got, "inversion", "frames, splits")

@@ -45,6 +45,20 @@ def membership_scores(model: InvertibleModel, targets: Sequence[Target], seed: i
 
 
 @torch.no_grad()
+def guidance_magnitude(model: InvertibleModel, target: Target, seed: int) -> float:
+    """How far a target's caption moves the network's prediction at the first step: the norm, as a mean over NOISES noises.
+
+    Source: Wen et al. (arXiv 2407.21720). It is high for memorized prompts.
+    """
+    stream = torch.Generator().manual_seed(seed_of("magnitude", seed, target.image_id))
+    noise = torch.randn(NOISES, *model.shape, generator=stream).to(model.device)
+    times = model.path.times_at(torch.ones(NOISES)).to(model.device)
+    texts = (model.embed([prompt], [target.frames[: model.given_frames]]) for prompt in (target.caption, ""))
+    with_caption, without = (_predict(model, noise, times, text) for text in texts)
+    return float((with_caption - without).flatten(1).norm(dim=1).mean())
+
+
+@torch.no_grad()
 def _training_loss(model: InvertibleModel, clean: torch.Tensor, told: Text, stream: torch.Generator) -> float:
     shares = (torch.arange(LEVELS) + 0.5) / LEVELS
     times = model.path.times_at(shares).repeat_interleave(NOISES).to(model.device)

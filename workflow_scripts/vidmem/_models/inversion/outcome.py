@@ -25,15 +25,16 @@ def choose_targets(clips: pd.DataFrame, splits: list[str], each: int, seed: int)
     """Draw the images to invert: up to `each` images for every number of copies. Held-out images are a group of their own.
 
     Args:
-        clips: usable clips of a corpus.
+        clips: usable clips of a corpus. A column `group` takes the place of the number of copies.
         splits: splits to draw from.
         each: most images for every number of copies; 0 for all.
         seed: seed of the draw; the order of the images depends on it and on their ids only.
     """
     chosen = clips[clips["split"].isin(splits)]
     order = chosen["clip_id"].map(lambda clip_id: seed_of("targets", seed, clip_id))
+    keys = ["group"] if "group" in clips else ["copies", "held"]
     held = chosen["split"] == "heldout"
-    groups = chosen.assign(order=order, held=held).sort_values("order").groupby(["copies", "held"], sort=True)
+    groups = chosen.assign(order=order, held=held).sort_values("order").groupby(keys, sort=True)
     drawn = groups.head(each) if each else groups.head(len(chosen))
     return drawn.drop(columns=["order", "held"]).sort_values(["copies", "clip_id"], ascending=[False, True], ignore_index=True)
 

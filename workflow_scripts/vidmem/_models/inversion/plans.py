@@ -17,6 +17,7 @@ from .acceptance import AcceptanceRule
 MONITORS = ("prediction", "total")
 OWN_SAMPLER = "pipeline"
 """Name of the sampler that is the pipeline's own call, with its scheduler and its kind of guidance."""
+FIXED_WEIGHT = "fixed_weight"
 LEVELS, NOISES, HOPS = 10, 4, 10
 """Costs of the membership scores of an image: times and noises of its training loss, and hops to the time of SecMI."""
 
@@ -151,12 +152,17 @@ def plan_of(preset: str, mode: str, changes: dict, has_first_frame: bool = False
     Args:
         preset: name in PRESETS.
         mode: how the model is conditioned; '' for the mode of the preset.
-        changes: field of the plan, of its weight rule or of its acceptance rule -> new value.
+        changes: field of the plan, of its weight rule or of its acceptance rule -> new value; or FIXED_WEIGHT.
         has_first_frame: whether the model is given a frame. That can guide it in mode none, too.
 
     Raises:
         VidmemError: neither the plan nor its rules have such a field; or guidance scales are given, but nothing guides.
     """
+    if FIXED_WEIGHT in changes:
+        fixed = {"start": float(changes[FIXED_WEIGHT]), "delta": 0.0, "stall": -math.inf}  # it neither grows nor halves
+        if both := sorted(fixed.keys() & changes):
+            raise VidmemError(f"either {FIXED_WEIGHT} or {both[0]}", "both", "inversions.<name>.plan")
+        changes = {key: value for key, value in changes.items() if key != FIXED_WEIGHT} | fixed
     plan = PRESETS[preset]
     rules: dict[str, Any] = {"weights": plan.weights, "acceptance": plan.acceptance}
     known = {field.name: name for name, rule in rules.items() for field in fields(rule)}

@@ -98,6 +98,12 @@ PAPER = {
     "figure_pans.png": Entry("paper", "Pans", "similar flow that the filter rejects", "paper"),
 }
 """The files of the folder `paper`, which follow the video paper's protocol. TABLES and FIGURES are our extensions."""
+INVMM_PAPER = {
+    "invmm_detection.csv": Entry("inversion", "InvMM, Table 1", "detection of memorized images", "invmm"),
+    "invmm_weight.csv": Entry("inversion", "InvMM, Figure 3", "ablation of the adaptive weight, in numbers", "invmm"),
+    "invmm_weight.png": Entry("inversion", "InvMM, Figure 3", "ablation of the adaptive weight", "invmm"),
+}
+"""The experiments of the InvMM paper, in the same folder."""
 PAGE_TABLES = {
     "shares": "table2_memorization", "calibration": "calibration", "copies": "copies", "detection": "table3_content_detection",
     "mitigation": "mitigation", "inversion": "invmm_images",
@@ -127,6 +133,12 @@ def checkpoints_of(models: Mapping[str, Mapping[str, Any]]) -> dict[str, dict[st
     return {name: own for name, own in found.items() if len(own) > 1}
 
 
+def experiments_of(audit: Audit) -> dict[str, Entry]:
+    """Those of INVMM_PAPER that an audit has. The ablation needs a study of the weight."""
+    factors = [inversion["study"].get("factor") for inversion in audit.config["inversions"].values()]
+    return {name: entry for name, entry in INVMM_PAPER.items() if factors and ("weight" in factors or "weight" not in name)}
+
+
 def why_empty(audit: Audit) -> dict[str, str]:
     """Figure -> why it would show nothing in an audit; only such figures are in there."""
     described = {name: audit.described(name) for name in audit.models}
@@ -146,6 +158,6 @@ def why_empty(audit: Audit) -> dict[str, str]:
                 if entry.subject in ("detection", "inversion")}  # fmt: skip
     if "training_steps" not in studied:
         reasons["fig_invmm_training_steps"] = "No inversion of this audit studies training steps."
-    if not studied - {"training_steps"}:
+    if not studied - {"training_steps", "weight"}:
         reasons["fig_invmm_sampling"] = "No inversion of this audit studies how a model samples."
     return {name: reason for name, reason in reasons.items() if reason}

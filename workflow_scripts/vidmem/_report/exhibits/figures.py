@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
+import base64
 import io
 import re
 import textwrap
+import zlib
 from collections.abc import Iterable, Mapping, Sequence
-from functools import partial
 from pathlib import Path
-from shutil import copyfileobj
 from typing import Any
 
 import cv2
@@ -21,8 +21,9 @@ import numpy as np
 import pandas as pd
 from matplotlib.colors import to_rgb
 from matplotlib.text import Text
+from matplotlib.transforms import Bbox
 
-from ..._base.store import write_atomic
+from ..._base.store import writing
 from ..._base.text import short_name
 from .fonts import drawable, installed_families, split_line
 
@@ -31,6 +32,9 @@ PALETTE = [to_rgb(f"#{colour}") for colour in (
 """Ten colours that colour-blind readers tell apart: the palette `colorblind` of seaborn, which takes half a second to load."""
 MEMBER, HELDOUT, UNRELATED, IMAGE = PALETTE[0], PALETTE[1], PALETTE[7], PALETTE[2]
 DPI = 200
+PICTURE = "picture"
+"""Id of the images of picture_grid."""
+_BLACK_PICTURE = re.compile(rb'base64,[^"]*(?="[^>]* id="picture(\d+)")')
 STYLE = {
     "font.family": list(installed_families()), "font.size": 9, "axes.titlesize": 9, "axes.labelsize": 9, "legend.fontsize": 8,
     "figure.dpi": 100, "savefig.dpi": DPI, "svg.hashsalt": "vidmem", "svg.fonttype": "none", "axes.grid": True,
@@ -55,18 +59,32 @@ def save_figure(figure: plt.Figure, path: Path | str, about: str = "") -> None:
             engine.execute(figure)
         figure.set_layout_engine(None)
         box = figure.get_tightbbox().padded(plt.rcParams["savefig.pad_inches"])
-        for suffix, metadata in (
-            ("png", {"Software": None, **({"Description": about} if about else {})}),
-            ("svg", {"Date": None}),
-        ):
-            drawn = io.BytesIO()
-            # Photographs hardly shrink at the usual level, which takes three times as long.
-            is_photo = suffix == "png" and any(axis.images for axis in figure.axes)
-            quick: dict[str, Any] = {"pil_kwargs": {"compress_level": 2}} if is_photo else {}
-            figure.savefig(drawn, format=suffix, metadata=metadata, bbox_inches=box, **quick)
-            content = io.BytesIO(stable_ids(drawn.getvalue()) if suffix == "svg" else drawn.getvalue())
-            write_atomic(f"{stem}.{suffix}", partial(copyfileobj, content))
+        png = io.BytesIO()
+        # Photographs hardly shrink by the usual method, which takes five times as long.
+        has_photos = any(axis.images for axis in figure.axes)
+        options = {"compress_type": zlib.Z_RLE} if has_photos else {"compress_level": 3}
+        metadata = {"Software": None, **({"Description": about} if about else {})}
+        figure.savefig(png, format="png", metadata=metadata, bbox_inches=box, pil_kwargs=options)
+        files = {"png": png.getvalue(), "svg": _as_svg(figure, box)}
+    for suffix, content in files.items():
+        with writing(f"{stem}.{suffix}") as file:
+            file.write(content)
     plt.close(figure)
+
+
+def _as_svg(figure: plt.Figure, box: Bbox) -> bytes:
+    """Matplotlib has no setting for the slow compression of embedded images. So it gets black ones, which are replaced."""
+    pictures = {}
+    for number, image in enumerate(image for axis in figure.axes for image in axis.images if image.get_gid() == PICTURE):
+        pixels = np.asarray(image.get_array())
+        image.set(data=np.zeros_like(pixels), gid=f"{PICTURE}{number}")
+        pictures[number] = base64.b64encode(cv2.imencode(".png", cv2.cvtColor(pixels, cv2.COLOR_RGB2BGR))[1].tobytes())
+    svg = io.BytesIO()
+    figure.savefig(svg, format="svg", metadata={"Date": None}, bbox_inches=box)
+    content, count = _BLACK_PICTURE.subn(lambda found: b"base64," + pictures[int(found[1])], stable_ids(svg.getvalue()))
+    if count != len(pictures):
+        raise RuntimeError(f"Expected {len(pictures)} images in an SVG of Matplotlib {matplotlib.__version__}, got {count}")
+    return content
 
 
 def stable_ids(svg: bytes) -> bytes:
@@ -165,7 +183,9 @@ def picture_grid(
         axis.set(xticks=[], yticks=[])  # ticks that nobody sees take a third of the drawing
     for axis, picture, title in zip(axes.flat, pictures, titles):
         picture = _at_most(picture, round(width * DPI))
-        axis.imshow(picture, interpolation="none")  # an SVG then holds the pixels as they are, without enlarging them
+        axis.imshow(
+            picture, interpolation="none", gid=PICTURE
+        )  # an SVG then holds the pixels as they are, without enlarging them
         axis.set_title(title, fontsize=7.5, loc="left")
         room = width * len(picture) / picture.shape[1] / max(1, len(sides))  # inches beside each half of the picture
         for place, side in enumerate(sides):

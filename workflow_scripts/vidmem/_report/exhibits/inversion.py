@@ -15,6 +15,7 @@ from ..._base.text import as_stated, some
 from ..._datasets.clip_frames import Frames, sets_of
 from ..._models.inversion.chance import COLUMNS as CHANCE_COLUMNS
 from ..._models.inversion.chance import inverted_row
+from ..._models.inversion.experiments import by_image, n_above_all
 from ..._models.inversion.noise_files import load_replays
 from ..._models.inversion.outcome import COLUMNS as SCORE_COLUMNS
 from ..._models.inversion.outcome import factor_table, image_means, membership_table, separation, split_presets
@@ -34,10 +35,11 @@ from .figures import (
     points,
     strip,
 )
+from .paper_inversion import make_experiments
 from .run import Run
-from .table_files import area
+from .table_files import area, counted
 from .table_layouts import side_by_side
-from .table_words import duplication, ranking_note, term
+from .table_words import FEW_IMAGES, duplication, ranking_note, term
 
 SHOWN = 15
 FEW = 5
@@ -57,8 +59,13 @@ def make(run: Run) -> None:
         strongest = table.fillna({"score": np.inf}).sort_values(["model", "score", "copies"], ascending=[True, True, False])
         run.save_table(f"invmm_{name}", split_presets(table), strongest)
     run.save_table("invmm_factors", split_presets(factors), _by_factor(factors))
-    run.save_table("invmm_separation", separation(exact, PLANTED, interval, seed))
-    areas = membership.assign(cell=list(map(area, membership["auc"], membership["auc_low"], membership["auc_high"])))
+    detected = by_image(exact, evidence, PLANTED)
+    make_experiments(run, exact, detected)
+    separated = separation(exact, PLANTED, interval, seed)
+    cells = [_area_or_count(row, detected, detected["copies"] >= PLANTED, "invmm") for row in separated.itertuples()]
+    run.save_table("invmm_separation", separated, separated.assign(cell=cells))
+    cells = [_area_or_count(row, detected, detected["copies"] == row.copies, row.method) for row in membership.itertuples()]
+    areas = membership.assign(cell=cells)
     run.save_table("invmm_membership", membership, side_by_side(areas, ["model", "copies"], "method"))
     run.save_table("invmm_chance", chance)
     run.draw("fig_invmm_copies", lambda: inversion_scores(images))
@@ -67,6 +74,15 @@ def make(run: Run) -> None:
     run.draw("fig_invmm_sampling", lambda: inversion_sampling(factors))
     run.draw("fig_invmm_membership", lambda: inversion_membership(membership))
     run.draw("fig_invmm_samples", lambda: inversion_samples(samples_of(run, scores)))
+
+
+def _area_or_count(row: Any, images: pd.DataFrame, is_positive: pd.Series, method: str) -> str:
+    """The AUC of a row against the held-out images, or a count if a group is too small for one."""
+    if not 0 < min(row.n_positive, row.n_negative) < FEW_IMAGES:
+        return area(row.auc, row.auc_low, row.auc_high)
+    is_own = images["model"] == row.model
+    negative = images.loc[is_own & (images["split"] == "heldout"), method]
+    return counted(n_above_all(images.loc[is_own & is_positive, method], negative), row.n_positive)
 
 
 def _by_factor(factors: pd.DataFrame) -> pd.DataFrame:
@@ -78,7 +94,7 @@ def _by_factor(factors: pd.DataFrame) -> pd.DataFrame:
         scores = ", ".join(f"{row.score:.2g} at {row.level}" for row in levels.dropna(subset="score").itertuples())
         names = {column: ", ".join(levels[column].unique()) for column in ("model", "descriptor")}
         names["level"] = ", ".join(levels["level"].astype(str))
-        found = {"replicated": replicated, "scores": scores or "none replicated", "n_smallest": levels["n_images"].min()}
+        found = {"replicated": replicated, "scores": scores or "none replicated", "n_smallest": own["n_images"].iloc[-1]}
         rows.append({**own.iloc[-1], **names, **found})
     return pd.DataFrame(rows)
 

@@ -11,7 +11,7 @@ import pandas as pd
 from ..._base.text import on_one_line, sentence, short_name
 from .catalogue import TABLES
 from .table_files import NOTHING, Exhibit, area, counted, cut_exhibit, level_words, percent, without_gaps
-from .table_words import duplication, printed_reason, ranking_note, term
+from .table_words import FEW_IMAGES, duplication, printed_reason, ranking_note, term
 
 MAX_NAME_LENGTH = 40
 """Letters of a file name or a prompt, so that a full table fits on a page."""
@@ -47,7 +47,7 @@ def printed(name: str, table: pd.DataFrame, level: float) -> Exhibit:
     rows = table.iloc[cut.table.index].to_dict("records")
     cells = [{heading: _cell(row, source) for heading, source in layout.columns.items()} for row in rows]
     has_intervals = any(re.search(r"\(\S+ to \S+\)$", str(cell)) for row in cells for cell in row.values())
-    ranking = ranking_note(row.get(size, 0) for row in rows for size in ("n_positive", "n_negative", "n_smallest"))
+    ranking = ranking_note(row.get("n_smallest", 0) for row in rows)
     note = cut.note.format(intervals=f"Parentheses: {level_words(level)}." if has_intervals else "", ranking=ranking)
     return without_gaps(Exhibit(caption, " ".join(note.split()), pd.DataFrame(cells, dtype=object)), layout.gaps)
 
@@ -86,6 +86,7 @@ _CORPUS = {"Corpus": (lambda name: name.removeprefix("corpus-"), "set")}
 _INVERSION = {"Inversion": "model", "SSCD preset": "descriptor"}
 _INVERTED: dict[str, str | tuple] = {**_INVERSION, "Image": (_name, "image_id"), **_COPIES}
 _INVMM = "InvMM: KL divergence from the prior in nats per dimension. It is low if memorized, and infinite if not replicated."
+_COUNTS = f"If a group has fewer than {FEW_IMAGES} images, the cell counts those that outscore every held-out one."
 _ONE_CLASS = "no training image or no held-out image was inverted"
 
 LAYOUTS = {
@@ -184,8 +185,8 @@ LAYOUTS = {
     ),
     "invmm_separation": Layout(
         {**_INVERSION, "Conditioning": "mode", "Copies in training": ("{} or more".format, "planted"),
-         "Duplicated images": "n_positive", "Held-out images": "n_negative", "AUC": _AUC},
-        "{ranking} {intervals}", _ONE_CLASS,
+         "Duplicated images": "n_positive", "Held-out images": "n_negative", "AUC or count": "cell"},
+        _COUNTS + " {ranking} {intervals}", _ONE_CLASS,
     ),
     "invmm_factors": Layout(
         {"Factor": (term, "factor"), **_INVERSION, "Levels": "level", "Images replicated at each level": "replicated",
@@ -195,9 +196,9 @@ LAYOUTS = {
     ),
     "invmm_membership": Layout(
         {**_INVERSION, **_COPIES, "Training images": "n_positive", "Held-out images": "n_negative",
-         **{f"AUC of {term(method)}": method for method in ("loss", "secmi", "invmm")},
+         **{f"By {term(method)}": method for method in ("loss", "secmi", "invmm")},
          "Inversions that replicated": (percent, "replicated_share")},
-        "Each AUC separates the training images from the held-out ones. {ranking} {intervals}", _ONE_CLASS,
+        "Each AUC separates the training images from the held-out ones. " + _COUNTS + " {ranking} {intervals}", _ONE_CLASS,
     ),
     "invmm_chance": Layout(
         {**_INVERSION, "Event": "probe", "Cases": (counted, "found", "n"), "Rate": (percent, "share", "low", "high")},

@@ -12,10 +12,11 @@ TERMS = {
     "invmm": "InvMM", "reencode": "re-encoded", "crop": "cropped", "blur": "blurred", "mirror": "mirrored",
     "reverse": "reversed", "shuffle": "shuffled", "motion-twin": "motion twin", "picture-of-motion-twin": "warped image",
     "unrelated, any of the corpus": "unrelated, best pair of each video", "walkers apart": "walks in two directions",
-    "together": "all real items", "pairs": "unrelated pairs",
+    "together": "all real items", "pairs": "unrelated pairs", "magnitude": "Wen's magnitude",
 }  # fmt: skip
 FEW_IMAGES = 10
-"""Below this size of a group, a note warns the reader. It is a rule of thumb, and changes no number."""
+"""Below this size of a group, a printed table has counts in place of an AUC. It is a rule of thumb, and changes no CSV."""
+RANKING = "For InvMM, images that were not replicated rank last, ordered by their best SSCD."
 _REWORDED = {
     re.escape(FIRST_STEP): "the audit did not ask for the further guidance pass that is needed",
     r" \(detection\.[^)]*\)|, up to detection\.[\w.]+": "",
@@ -45,8 +46,7 @@ def printed_reason(reason: str) -> str:
 def ranking_note(sizes: Iterable[float]) -> str:
     """What an AUC or a correlation of InvMM rests on, given the numbers of images in the groups that it compares."""
     few = f"\nGroups of fewer than {FEW_IMAGES} images, as here, support no conclusion."
-    ranked = "For InvMM, images that were not replicated rank last, ordered by their best SSCD."
-    return ranked + (few if any(0 < size < FEW_IMAGES for size in sizes) else "")
+    return RANKING + (few if any(0 < size < FEW_IMAGES for size in sizes) else "")
 
 
 def duplication(copies: int) -> str:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 from types import MappingProxyType
+from typing import TypeAlias
 
 import numpy as np
 import pandas as pd
@@ -25,8 +26,9 @@ VALIDATION_COLUMNS = [
     "metric", "variant", "filter", "control", "expected", "n_positive", "n_negative", "auc", "auc_low", "auc_high",
     "threshold", "precision", "recall", "false_positive_rate", "corpus",
 ]  # fmt: skip
-
-
+_COMPARED = ("value", "control", "first", "second", "cluster")
+Pairs: TypeAlias = pd.DataFrame | Mapping[str, np.ndarray]
+"""Scored pairs, with those columns."""
 WORDS = {True: "fires", False: "silent", None: "either"}
 """What Table 1 says of a control: must the metric fire on it?"""
 
@@ -76,12 +78,13 @@ def validation_table(pairs: pd.DataFrame, thresholds: dict[str, float], interval
     rows = []
     defined = pairs[pairs["value"].notna()]  # pairs of clips that are too short for the metric are in no class
     for (corpus, metric, variant, stage), group in defined.groupby(["corpus", "metric", "variant", "filter"], sort=True):
-        answers, parts = expected_answers(metric), dict(list(group.groupby("control")))
-        negatives = parts.get(unrelated_control(metric), group[:0])
-        fires = group[group["control"].isin([name for name, answer in answers.items() if answer])]
+        answers = expected_answers(metric)
+        columns = {name: group[name].to_numpy() for name in _COMPARED if name in group}
+        negatives = _of_controls(columns, [unrelated_control(metric)])
+        fires = _of_controls(columns, [name for name, answer in answers.items() if answer])
         for control, answer in answers.items():
-            own = parts.get(control, group[:0])
-            if control in REGION_CONTROLS and not len(own):
+            own = _of_controls(columns, [control])
+            if control in REGION_CONTROLS and not len(own["value"]):
                 continue  # they are made only where regions are looked up
             positive, negative = (fires, own) if answer is False else (own, negatives)
             row = compare(positive, negative, thresholds[metric], interval, seed)
@@ -89,23 +92,29 @@ def validation_table(pairs: pd.DataFrame, thresholds: dict[str, float], interval
     return pd.DataFrame(rows, columns=VALIDATION_COLUMNS)
 
 
-def compare(positive: pd.DataFrame, negative: pd.DataFrame, threshold: float, interval: IntervalRule, seed: int) -> tuple:
+def _of_controls(columns: Mapping[str, np.ndarray], controls: list[str]) -> dict[str, np.ndarray]:
+    """The pairs of some controls. There are hundreds of such classes, for which tables would be slow."""
+    is_chosen = np.isin(columns["control"], controls)
+    return {name: values[is_chosen] for name, values in columns.items()}
+
+
+def compare(positive: Pairs, negative: Pairs, threshold: float, interval: IntervalRule, seed: int) -> tuple:
     """Columns of Table 1 from n_positive to false_positive_rate, but expected: two classes of pairs judged by a threshold."""
-    ours, theirs = positive["value"].to_numpy(), negative["value"].to_numpy()
+    ours, theirs = np.asarray(positive["value"]), np.asarray(negative["value"])
     area = interval.auc(ours, theirs, _clusters(positive), _clusters(negative), seed)
     precision, recall = precision_recall(ours, theirs, threshold)
     alarms = float((theirs >= threshold).mean()) if len(theirs) else np.nan
     return len(ours), len(theirs), *area, threshold, precision, recall, alarms
 
 
-def _clusters(part: pd.DataFrame) -> np.ndarray:
+def _clusters(part: Pairs) -> np.ndarray:
     """What a bootstrap draws for each pair: its cluster, [n], or both of its clips, [n, 2]."""
-    return np.column_stack([part["first"], part["second"]]) if _is_pairing(part) else part["cluster"].to_numpy()
+    return np.column_stack([part["first"], part["second"]]) if _is_pairing(part) else np.asarray(part["cluster"])
 
 
-def _is_pairing(part: pd.DataFrame) -> bool:
+def _is_pairing(part: Pairs) -> bool:
     """Whether both clips of a pair can be in many pairs, so that a bootstrap has to draw clips on both sides."""
-    return set(part["control"].unique()) <= {"unrelated", "unrelated-moving", "human", "walkers-apart", *STAGED}
+    return set(part["control"]) <= {"unrelated", "unrelated-moving", "human", "walkers-apart", *STAGED}
 
 
 def filter_table(pairs: pd.DataFrame, metric: str, threshold: float, variant: str, interval: IntervalRule) -> pd.DataFrame:
@@ -127,9 +136,12 @@ def filter_table(pairs: pd.DataFrame, metric: str, threshold: float, variant: st
         plain = group[group["filter"] == "none"].set_index(["control", "first", "second"])["value"] >= threshold
         for stage in FILTERS:
             values = group[group["filter"] == stage].set_index(["control", "first", "second"])["value"] >= threshold
+            fire_in_both = (values & plain.reindex(values.index)).to_numpy()
+            of_plain, of_values = (series.index.get_level_values("control").to_numpy() for series in (plain, values))
             for kind, controls in kinds.items():
-                before, after = (series[series.index.get_level_values("control").isin(controls)] for series in (plain, values))
-                fired, kept = int(before.sum()), int((after & before.reindex(after.index)).sum())
+                is_own = np.isin(of_values, controls)
+                after = values.to_numpy()[is_own]
+                fired, kept = int(plain.to_numpy()[np.isin(of_plain, controls)].sum()), int(fire_in_both[is_own].sum())
                 share = interval.share(int(after.sum()), len(after))
                 removed = 1 - kept / fired if fired else np.nan
                 rows.append((corpus, metric, variant, stage, kind, len(after), *share, fired, removed))

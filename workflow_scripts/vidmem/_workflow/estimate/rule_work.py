@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import math
 from dataclasses import dataclass
 
 from ..._config.schema import Config
+from ..._models.inversion.groups import count_groups
 from .workload import (
     Span,
     Workload,
@@ -66,6 +68,8 @@ def network_calls(config: Config, work: Workload) -> list[Work]:
     for name, inversion in config["inversions"].items():
         corpus = work.corpora[inversion["corpus"]]
         targets = corpus.targets(inversion["splits"], inversion["images_each"], inversion["frames"])
+        if n_groups := count_groups(inversion):
+            targets = corpus.clips(inversion["splits"]).at_most(n_groups * inversion["images_each"] or math.inf)
         rows.append(_evaluations("invert_images", name, inversion, inversion_calls(inversion, targets)))
         rows.append(_evaluations("probe_model", name, inversion, comparison_calls(inversion, targets)))
     return rows

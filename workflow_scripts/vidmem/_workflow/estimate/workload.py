@@ -380,7 +380,7 @@ def comparison_calls(inversion: Config, targets: Span) -> Span:
 
     plan = configured_plan(inversion)
     drawn = plain_sample_count(inversion["frames"]) * plan.sampler_steps * (1 if plan.acceptance.scales[0] == 1 else 2)
-    return targets * (LEVELS * NOISES + HOPS + 3) + Span.of(drawn)
+    return targets * (LEVELS * NOISES + HOPS + 3 + 2 * NOISES * (plan.mode == "caption")) + Span.of(drawn)
 
 
 def region_counts(config: Config, work: Workload) -> dict[str, Span]:

@@ -95,8 +95,8 @@ def _exhibit_folders(run: Run) -> list[str]:
     formats = {"tables": "CSV, Markdown and LaTeX", "figures": "PNG and SVG"}
     targets = run.invocation.targets
     lines = [f"The {name} are in {root}/{name}/, as {formats[name]}." for name in formats if name in targets]
-    if "paper" in targets or (lines and default_paper_files(run)):
-        lines.append(f"The video paper's three tables and its figures are in {root}/paper/.")
+    if targets & {"paper", "inversion"} or (lines and default_paper_files(run)):
+        lines.append(f"The papers' tables and figures are in {root}/paper/.")
     return lines
 
 
@@ -127,7 +127,7 @@ def _audit_message(run: Run) -> str:
     lines = [
         "",
         f"The audit '{audit.run}' " + (f"has nothing to compare. {why}" if why else f"is complete{but}."),
-        *([f"  paper    {root}/paper/      (the video paper's three tables and figures)"] if default_paper_files(run) else []),
+        *([f"  paper    {root}/paper/      (the papers' tables and figures)"] if default_paper_files(run) else []),
         f"  tables   {root}/tables/     (CSV, Markdown, LaTeX)",
         f"  matches  {root}/tables/matches.csv  (where each sample matches: files and seconds)",
         f"  figures  {root}/figures/    (PNG, SVG)",

@@ -14,14 +14,17 @@ from typing import NamedTuple
 from ..._base.clip_table import REFERENCE_SPLITS
 from ..._base.statistics import negatives_needed
 from ..._calibrate.labels import listed_labels
+from ..._config.audit import absent_group_lists
 from ..._config.coverage import is_whole
 from ..._config.schema import Config
 from ..._config.sharding import sharding_of
 from ..._datasets.hub_datasets import FETCHED
+from ..._datasets.layouts import LAYOUTS
 from ..._datasets.listing import LISTED_FILES, find_items
 from ..._datasets.samples.listing import list_made
 from ..._extract.descriptors import DIMENSION
 from ..._metrics.registry import metric_of
+from ..._models.inversion.groups import Groups
 from ..._models.prompts.prompt_lists import load_prompt_list
 from ..._models.signatures import is_unconditional
 from ...errors import VidmemError
@@ -72,7 +75,7 @@ def amount_needs(config: Config, searches_long_lists: bool = False) -> list[Need
     skipped = {name for name in used if sharding_of(config, name).size.items > LISTED_FILES and not searches_long_lists}
     for name in used:
         try:
-            rows += [*_wanting(config, name), *_unknown_targets(config, name, name in skipped)]
+            rows += [*_wanting(config, name), *_unknown_targets(config, name, name in skipped), *_group_needs(config, name)]
         except VidmemError as error:
             if error.expected == FETCHED:
                 continue  # the row of the data set says that it is to be fetched
@@ -82,6 +85,23 @@ def amount_needs(config: Config, searches_long_lists: bool = False) -> list[Need
     if skipped and config["labels"]["file"]:
         return [*rows, Need("Lists", config["labels"]["file"], "unknown", LOOKED_UP_LATER)]
     return [*rows, *_unknown_labels(config)]
+
+
+def _group_needs(config: Config, corpus: str) -> Iterator[Need]:
+    """Needs of inversions whose groups are empty, overlap, or name images that the corpus does not list."""
+    sources = config["corpora"][corpus]["sources"]
+    for name, inversion in _of_corpus(config["inversions"], corpus):
+        for path in absent_group_lists(inversion):
+            yield Need("Lists", path, "unknown", f"not there, so {name} has no groups", config["obtain"].get(path, ""))
+        try:
+            groups = Groups(inversion)
+            is_listed = all(Path(source["path"]).exists() and not source["repository"] for source in sources)
+            if groups.names and is_listed and sharding_of(config, corpus).size.items <= LISTED_FILES:
+                for item in (item for source in sources for item in LAYOUTS[source["kind"]].items(source)):
+                    groups.group_of(item.clip_id, item.name, item.source, item.split, item.copies)
+                groups.check_complete()
+        except VidmemError as error:
+            yield Need("Lists", f"inversions.{name}.groups", "missing", in_words(error), error.hint or f"correct {error.where}")
 
 
 def _unknown_labels(config: Config) -> Iterator[Need]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from ..._config.audit import Audit
 from ..._config.first_look import is_of_folders
 from ..._config.schema import Config
-from ..._report.exhibits.catalogue import FIGURES, PAPER, TABLES, why_empty
+from ..._report.exhibits.catalogue import FIGURES, PAPER, TABLES, experiments_of, why_empty
 from .context import Run
 from .user_files import existing
 
@@ -29,10 +29,16 @@ def paper_files(audit: Audit) -> list[str]:
     return [f"{audit.root}/paper/{name}" for name in PAPER]
 
 
+def experiment_files(audit: Audit) -> list[str]:
+    """Paths of the InvMM paper's exhibits."""
+    return [f"{audit.root}/paper/{name}" for name in experiments_of(audit)]
+
+
 def default_paper_files(run: Run) -> list[str]:
-    """The same for `all`, `tables` and `figures`. An audit of folders or of images has them once it was asked for them."""
+    """Both for `all`, `tables` and `figures`. An audit of folders or images has the video paper's only on request."""
     files = paper_files(run.audit)
-    return files if run.audit.moving and not any(map(is_of_folders, run.invocation.configfiles())) else existing(files)
+    is_wanted = run.audit.moving and not any(map(is_of_folders, run.invocation.configfiles()))
+    return [*(files if is_wanted else existing(files)), *experiment_files(run.audit)]
 
 
 def outlived_figures(audit: Audit) -> list[str]:
