@@ -62,9 +62,7 @@ def test_the_terminal_names_no_job_and_json_lists_the_copies(first):
     assert {one["generated_file"] for one in json.loads(first.stdout)["copies"]} == {HOSTILE, "b.mp4"}
     assert ": reading training videos" in first.stderr
     assert not [word for word in ("snakemake", "read_videos", "jobs", "profile") if word in first.stderr]
-    assert (
-        len(first.stderr[first.stderr.rindex("\nsamples, content: memorized. 2 of 3 samples are") :].strip().splitlines()) <= 24
-    )
+    assert len(first.stderr[first.stderr.rindex("\nsamples: memorized. 2 of 3 samples") :].strip().splitlines()) <= 24
 
 
 @pytest.mark.parametrize("moved", slow_except([False, True], False))

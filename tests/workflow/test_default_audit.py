@@ -21,7 +21,8 @@ def table(name):
 
 
 def test_second_run_has_nothing_to_do(run):
-    assert "Nothing to be done" in run(ROOT, "--cores", "all").text
+    text = run(ROOT, "--cores", "all").text
+    assert len(text[text.index("Nothing to be done") :].splitlines()) <= 24
 
 
 def test_edits_and_content_twins_are_told_from_unrelated_clips():
@@ -126,21 +127,12 @@ def test_chance_is_measured_on_sixty_clips_that_nobody_chose_by_their_scores():
     assert not scores[~scores["clip_id"].str.startswith("unseen-")]["verdict"].any()
 
 
-def test_inversion_falls_with_copies_and_with_training():
-    rows = table("invmm_factors").set_index(["factor", "model"])
-    for model in ("pixels", "text", "clips"):
-        copies = rows.loc[("copies", model)].set_index("level")
-        assert copies.loc["all", "rank_correlation"] < 0
-        assert copies.loc["64", "replicated_share"] > 0
-        assert copies.loc["0", "replicated_share"] == 0
-    steps = rows.loc["training_steps"].set_index("level")
-    assert steps.loc["all", "rank_correlation"] < 0
-
-
-def test_models_that_are_inverted_generate_what_they_saw():
-    rows = table("invmm_chance").set_index(["model", "probe"])["share"]
-    assert rows[("pixels", "plain sample resembles a training image")] >= 0.5
-    assert rows[("pixels", "plain sample resembles a held-out image")] <= 0.01
+def test_inversion_tells_ten_duplicated_images_from_ten_held_out_ones():
+    rows = pd.read_csv(TABLES.parent / "paper/invmm_detection.csv").set_index("method")
+    assert rows.index.tolist() == ["invmm", "magnitude", "loss"]
+    assert (rows[["n_positive", "n_negative"]] == 10).all(axis=None)
+    assert rows.loc["invmm", "auc_low"] > 0.5
+    assert (table("invmm_images").query("split == 'heldout'")["n_replicated"] == 0).all()
 
 
 def detection(name, **chosen):
@@ -182,7 +174,8 @@ def test_the_answer_is_that_of_the_tables():
     for name, model in verdict["models"].items():
         row = shares.loc[name]
         for kind in ("content", "motion"):
-            assert model[kind]["text"] in told
+            rate = model[kind]["rests_on"]
+            assert model[kind]["answer"] != "replays" or f"{rate['count']} of {rate['n']}" in told
             assert len(model["replayed"][kind]) == round(row[f"{kind}_share"] * row["n_prompts"])
         assert len(model["prompts"]) == row["n_prompts"]
     assert max(map(len, verdict["summary"])) <= 80

@@ -60,7 +60,7 @@ def test_folders_of_clips_are_audited_without_a_configuration(installed, tmp_pat
             picture.save(tmp_path / folder / f"{name}.png")
     ended = call(installed, tmp_path, "audit", "--training", "training", "--generated", "made", "--cores", "2")
     assert ended.returncode == 0, ended.stdout[-2000:] + ended.stderr[-2000:]
-    assert "made, content: memorized. 4 of 4 samples are memorized" in ended.stdout
+    assert "made: memorized. 4 of 4 samples (100 %)" in ended.stdout
     model = json.loads((tmp_path / "results/made/verdict.json").read_text())["models"]["made"]
     assert len(model["replayed"]["content"]) == 4
 

@@ -12,14 +12,16 @@ import pytest
 from exhibit_runs import run_of
 from vidmem._base.store import load_table, save_csv, save_table
 from vidmem._config.completion import complete_config
-from vidmem._decide.table import judged
+from vidmem._decide.table import judged, with_motion_of_copies
 from vidmem._report import corpus_counts
 from vidmem._report.clip_rows import save_training_clips, training_clips
 from vidmem._report.gate.comparison import compare_verdicts
 from vidmem._report.match_rows import matches_table
 from vidmem._report.pages import audit_page, rendering
 from vidmem._report.statement import save_verdict
+from vidmem._report.summary import summary_lines
 from vidmem._report.training_to_fix import clips_to_fix
+from vidmem._workflow.outdated_verdict import contradicting_table
 from workflow_helpers import smoke_config
 
 MODEL, LABEL = "tiny-text", "Tiny text-to-video"
@@ -43,7 +45,7 @@ def drawn(findings, stream):
         "duplicates": "",
     }
     evidence["decision"] = pd.Series(evidence["decision"]).where(some(is_content, 0.4), "")
-    return judged(findings.assign(**evidence))
+    return with_motion_of_copies(judged(findings.assign(**evidence, is_copy_by_content=False)))
 
 
 @pytest.fixture(scope="module")
@@ -51,6 +53,28 @@ def audit(smoke, schema, tmp_path_factory):
     folder = shutil.copytree(smoke[0] / "results/smoke", tmp_path_factory.mktemp("drawn") / "smoke")
     config = smoke_config(smoke[0]) | {"answer": {"missing": 0.5}}  # else the gate refuses: this corpus lacks files
     return folder, complete_config(config, schema), load_table(folder / "findings.parquet")
+
+
+def check_model(verdict, matches, statement):
+    """The terminal, the statement and the JSON have the counts and the pairs of a model's rows in the CSV."""
+    model, outcome = verdict["models"][MODEL], verdict["outcome"]["models"][MODEL]
+    scored = matches.dropna(subset="score")
+    content = scored[scored["kind"] == "content"]
+    counts = [len(content), content["memorized"].sum(), content["verified"].sum()]
+    assert [outcome[key] for key in ("n_compared", "n_memorized", "n_copies")] == counts
+    alone = " ".join(" ".join(summary_lines([model], 0.95)).split())
+    assert alone.startswith(f"{LABEL}: {outcome['answer']}")
+    row = next(place for place, line in enumerate(verdict["summary"]) if line.startswith(LABEL))
+    assert re.match(rf"{LABEL} +{outcome['content']}.* {outcome['motion']}", verdict["summary"][row])
+    if outcome["content"] == "memorized":
+        assert all(f" {counts[1]} of {counts[0]} samples" in text for text in (alone, verdict["summary"][row + 1], statement))
+    for kind, rows in scored.groupby("kind"):
+        assert f"By {kind}: {rows['flagged'].sum()} of {len(rows)} sample" in statement
+        by_pair = rows.set_index(["generated_id", "training_id"])[["flagged", "memorized", "view"]].to_dict("index")
+        for pair in model[kind]["worst"]:
+            assert by_pair[pair["generated"], pair["training"]].items() <= pair.items()
+        if kind == "motion" and rows["memorized"].any():
+            assert outcome["motion"] == "memorized"
 
 
 @pytest.mark.parametrize("seed", range(6))
@@ -66,6 +90,7 @@ def test_all_outputs_count_alike(audit, seed, monkeypatch):
     monkeypatch.setattr(rendering, "_LONGEST_JSON", 10**9)
     audit_page.write_report(run, str(folder / "report.html"), "", 1)
     verdict, page = json.loads((folder / "verdict.json").read_text()), (folder / "report.html").read_text()
+    assert not contradicting_table(folder / "verdict.json")
     on_page = json.loads(re.search(r'id="data">(.*?)</script>', page, re.S)[1])
 
     of_samples = findings[findings["counted"] & findings["set"].str.startswith("generated-") & findings["score"].notna()]
@@ -97,8 +122,7 @@ def test_all_outputs_count_alike(audit, seed, monkeypatch):
         assert (content["rests_on"]["count"], content["rests_on"]["n"]) == (count, len(rows))
         gate = compare_verdicts(verdict, verdict, config["gate"], 0.95)
         assert [row["now"] for row in gate if (row["model"], row["rule"]) == (MODEL, "new_copies")] == [n_sources]
-    terminal = " ".join(" ".join(verdict["summary"]).split())
-    assert re.search(rf"{LABEL}, content: [a-z ]+\. {re.escape(content['text'])}", terminal)
+    check_model(verdict, matches[matches["model"] == MODEL], (folder / "statement.md").read_text())
     assert content["text"] in (folder / "statement.md").read_text()
     first_screen, table = (re.search(rf'<section id="{name}">.*?</section>', page, re.S)[0] for name in ("answer", "rates"))
     assert content["text"] in html.unescape(first_screen)

@@ -267,6 +267,13 @@ def test_the_small_version_runs_to_every_table_and_figure(stocked, run, name):
     assert sorted(record["file"] for record in conversions) == sorted(file.split("/")[-1] for file in official)
     if config.get("inversions"):
         assert set(pd.read_csv(root / "tables/invmm_scores.csv")["model"]) == set(config["inversions"])
+    if name == "paper-image":
+        detection = pd.read_csv(root / "paper/invmm_detection.csv").groupby(["model", "group", "against"])["method"].agg(list)
+        assert detection["sd-1-4-caption", "confirmed", "normal"] == ["invmm", "magnitude", "loss"]
+        assert detection["ddpm-cifar10", "memorized", "normal"] == ["invmm", "loss"]
+        assert "| AUC" not in (root / "paper/invmm_detection.md").read_text()
+        ablation = pd.read_csv(root / "paper/invmm_weight.csv").query("group == 'all images'")
+        assert dict(zip(ablation["weight"], ablation["n_images"])) == {"fixed at 0": 2, "fixed at 1": 2, "adaptive": 2}
     status = pd.read_csv(root / "tables/corpus_status.csv")
     counted = status.groupby(["set", "source", "split", "status"])["clips"].sum().to_dict()
     assert counted == {(f"corpus-{name}", *key): count for name in config["corpora"] for key, count in LISTED[name].items()}

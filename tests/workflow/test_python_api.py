@@ -66,14 +66,15 @@ def test_the_command_shows_the_answers_the_copies_and_the_report(audited):
     ended = audited[1]
     assert ended.returncode == 0, ended.stderr[-2000:]
     assert re.search(
-        r"2 of 3 samples are memorized.*2 are verified.*samples, motion: .*Copies:.*Report: +results/samples/report.html",
+        r"memorized. 2 of 3 samples .67 %. are verified copies.*motion.*Look at the pairs: results/samples/report.html",
         ended.stdout,
         re.S,
     )
     assert "copy.mp4 0:00.0-0:02.0 matches film.mp4 0:03.5-0:05.5" in ended.stdout
     assert not re.search("Job stats|Building DAG|The threshold|Calibrating", ended.stdout + ended.stderr)
     assert not re.search("calibrat(ed|ion)", ended.stdout)
-    assert len(ended.stdout.splitlines()) < 30
+    assert len(ended.stdout.split()) < 75
+    assert "The audit goes on.\nsamples: memorized. 2 of 3 samples" in ended.stderr
 
 
 def test_json_is_all_that_is_printed_and_copies_give_a_status(folder, audited):

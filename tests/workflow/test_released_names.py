@@ -34,4 +34,4 @@ def test_a_run_on_an_audit_of_the_first_release_ends_well(finished, run):
     (finished / "results/smoke/models/tiny-text.json").unlink()
     ended = run(finished, "--configfile", "tests/config/smoke.yaml", "--cores", "1", "--", "fetch")
     assert ended.returncode == 0, ended.stdout
-    assert "is complete" not in ended.stdout  # it did not look at the verdict, which is of another audit
+    assert "Look at the pairs" not in ended.stdout  # it did not look at the verdict, which is of another audit

@@ -147,10 +147,10 @@ def test_verdict_fits_its_schema_and_the_table(smoke):
 def test_a_second_run_has_nothing_to_do_and_answers_again(smoke, run):
     first, again = smoke[1], run(smoke[0], "--cores", "2", *SMOKE).text
     assert "Nothing to be done" in again
-    assert first[first.index("The audit 'smoke' is complete") : first.index("report.html")] in again
-    assert "is complete" not in run(smoke[0], "-n", "--cores", "2", *SMOKE).text
+    assert first[first.rindex("\nModel  ") : first.rindex("report.html")] in again
+    assert "Look at the pairs" not in run(smoke[0], "-n", "--cores", "2", *SMOKE).text
     for part in (("tables",), ("--until", "read_corpus")):
-        assert "is complete" not in run(smoke[0], "--cores", "2", *part, *SMOKE).text, part
+        assert "Look at the pairs" not in run(smoke[0], "--cores", "2", *part, *SMOKE).text, part
 
 
 def test_a_verdict_that_is_damaged_or_of_other_settings_is_not_repeated(finished, run):
@@ -162,7 +162,7 @@ def test_a_verdict_that_is_damaged_or_of_other_settings_is_not_repeated(finished
         os.utime(path, ns=(date, date))
         said = run(finished, "--cores", "2", *SMOKE).text
         assert why in said
-        assert "is complete" not in said
+        assert "Look at the pairs" not in said
 
 
 def test_a_threshold_reruns_seconds_of_work(smoke, run):

@@ -74,7 +74,7 @@ def test_mirrored_duplicates_do_not_raise_the_threshold_and_a_no_states_its_boun
     assert content["definition"]["threshold"] < 0.75
     assert "uncalibrated" not in content["definition"]
     assert content["answer"] == "no evidence"
-    assert content["text"].startswith("No copy in 30 samples; a rate ")
+    assert content["text"].startswith("No copy was found in 30 samples; a rate ")
     assert "above 9.6 % would have been detected." in content["text"]
 
 

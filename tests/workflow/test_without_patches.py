@@ -45,7 +45,7 @@ def test_the_smoke_audit_gives_equal_results(smoke, project, run):
 def test_an_audit_that_was_made_with_patches_stays_and_answers(finished, run):
     before = dates_of_data(finished)
     for _ in range(2):  # every start runs the checks, and so ends with the answer
-        assert "The audit 'smoke' is complete" in run(finished, *CALL, **OFF).text
+        assert "Look at the pairs" in run(finished, *CALL, **OFF).text
     assert dates_of_data(finished) == before
 
 

@@ -104,8 +104,14 @@ def test_a_rerun_takes_new_files_and_refuses_other_ones():
     assert configured(line) == configured(line)
     Path("other.npz").rename("samples_2.npz")
     assert samples_of(configured(line)) == {"samples": [*BOTH, "samples_2.npz"]}
+    Path("results/samples/data/corpus-training/0.clips.parquet").mkdir(parents=True)
     with pytest.raises(VidmemError, match="a new name for other files"):
         configured("--training train --generated samples=odd[1].npz .saved/x.npz")
+
+
+def test_a_corrected_command_replaces_one_that_left_no_results():
+    configured("--training train --generated samples_*.npz")
+    assert samples_of(configured("--training train --generated samples=other.npz")) == {"samples": ["other.npz"]}
 
 
 def test_a_named_file_that_is_gone_counts_as_missing():

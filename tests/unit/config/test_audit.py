@@ -96,7 +96,7 @@ def test_the_rate_counts_for_a_first_step_that_is_told_it(default):
 
 
 def test_a_study_inverts_nothing_again(default):
-    inversion = default.model("pixels")
+    inversion = default.model("text")
     assert inversion_keys(inversion | {"study": {"factor": "sampler"}, "slots": 9}) == inversion_keys(inversion)
     assert inversion_keys(inversion | {"seeds": 7}) != inversion_keys(inversion)
 
@@ -118,7 +118,8 @@ def test_a_preset_names_its_weights_and_whether_it_takes_a_gpu(root, schema, pre
 
 def test_an_inversion_has_the_preset_of_the_audit_or_its_own(root, schema):
     inversions = yaml.safe_load((root / "config.yaml").read_text())["inversions"]
-    inversions["pixels"] |= {"descriptor": "sscd-large-32"}
+    studied = inversions["text"] | {"study": {"factor": "training_steps", "level": 1}}
+    inversions |= {"pixels": studied | {"descriptor": "sscd-large-32"}, "pixels-early": studied}
     with pytest.raises(VidmemError, match=r"one preset .* the study training_steps(.|\n)*pixels-early\.descriptor"):
         audit_of(root, schema, "config.yaml", inversions=inversions)
     alone = {name: inversions[name] | {"study": {}} for name in ("pixels", "text")}

@@ -127,7 +127,7 @@ def test_every_path_of_the_schema_is_known(root):
     named = {
         key
         for key in _keys(schema, schema, ())
-        if re.fullmatch(r"path|file|root|recover|base|out|first_frames", key.rpartition(".")[2])
+        if re.fullmatch(r"path|file|root|recover|base|out|first_frames|groups|list", key.rpartition(".")[2])
     }
     assert named - other == set(PATH_KEYS)
 

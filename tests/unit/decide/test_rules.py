@@ -6,6 +6,7 @@ from dataclasses import replace
 
 import pandas as pd
 import pytest
+import scipy.stats
 
 from stated_findings import BENCHMARK, FOUND, answer_on, held_out, rows_of
 from vidmem._base.clip_table import clip_row, clip_table
@@ -15,7 +16,7 @@ from vidmem._decide.copy_test import Copies
 from vidmem._decide.evidence import MEMORIZED, Evidence
 from vidmem._decide.rules import RULES, Circumstances, answer, nothing_found
 from vidmem._decide.samples import Searched, sample_findings
-from vidmem._decide.table import FROM_HELD_OUT, FROM_TRAINING, findings_from
+from vidmem._decide.table import FROM_HELD_OUT, FROM_TRAINING, findings_from, with_motion_of_copies
 from vidmem._verify.grades import HELD_OUT, LEFT_OUT
 
 
@@ -103,7 +104,9 @@ def test_a_rate_below_the_baseline_does_not_tighten_the_bound():
 
 
 def test_no_evidence_states_its_bound_and_a_missed_margin_the_samples_that_it_needs():
-    assert answer_on(rows_of(10)).grounds.reason == "no copy in 10 samples; a rate above 26 % would have been detected"
+    assert (
+        answer_on(rows_of(10)).grounds.reason == "no copy was found in 10 samples; a rate above 26 % would have been detected"
+    )
     assert answer_on(rows_of(10), margin=0.1).grounds.remedy == "About 29 samples would settle it."
     assert [answer_on(rows_of(total), margin=0.1).word for total in (28, 29)] == [INCONCLUSIVE, NO_EVIDENCE]
 
@@ -226,3 +229,35 @@ def test_takes_that_verify_without_a_margin_outweigh_no_copies_with_one(n_sample
     found = answer(Evidence("content", samples, with_margins(real, n_real), IntervalRule(), True), Circumstances())
     assert found.rule == ("verified_copies" if decides else "held_out_copies")
     assert ("single out one source" in found.grounds.reason) == decides
+
+
+@pytest.mark.parametrize(
+    ("by_motion", "is_content_memorized", "rule"),
+    [
+        ({}, True, "motion_of_copies"),
+        ({"source": "repost"}, True, "motion_of_copies"),
+        ({}, False, "motion_of_doubtful_copies"),
+        ({"source": "stranger"}, True, "nothing_found"),
+        ({"reaches_threshold": False}, True, "nothing_found"),
+        ({"decision": "unrelated"}, True, "nothing_found"),
+    ],
+)
+def test_the_motion_of_a_verified_copy_is_no_chance(by_motion, is_content_memorized, rule):
+    motion = [row | {"kind": "motion"} for row in rows_of(10, flagged=1)]
+    pair = next(row for row in motion if row.get("reaches_threshold"))
+    copy = pair | {"kind": "content", "pixels_show_copy": True, "duplicates": "repost"}
+    pair |= by_motion
+    findings = with_motion_of_copies(findings_from({**row, "memorized_from": math.nan} for row in [copy, *motion]))
+    real = findings_from(row | {"kind": "motion"} for row in held_out(20, flagged=1))
+    evidence = Evidence("motion", findings, real, IntervalRule())
+    assert answer(evidence, Circumstances(is_content_memorized=is_content_memorized)).rule == rule
+    assert evidence.samples["memorized"].sum() == (rule != "nothing_found")
+
+
+def test_the_exact_test_of_copies_is_fishers(stream):
+    for _ in range(100):
+        samples, real = map(int, 10 ** stream.uniform(0, 4, 2))
+        copies, real_copies = int(stream.integers(1, samples + 1)), int(stream.integers(real + 1))
+        table = [[copies, samples - copies], [real_copies, real - real_copies]]
+        wanted = scipy.stats.fisher_exact(table, alternative="greater").pvalue
+        assert Copies(copies, samples, real_copies, real).p == pytest.approx(wanted, rel=1e-8)

@@ -7,8 +7,9 @@ import pytest
 from vidmem._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED
 from vidmem._report import content_answer
 from vidmem._report.notes import DETAIL, NOT_COMPARED, notes_on
+from vidmem._report.outcome import overall_answer
 from vidmem._report.statement import statement_of
-from vidmem._report.summary import comparison_of, notes_of, summary_lines
+from vidmem._report.summary import comparison_of, notes_of, summary_lines, summary_of_audit
 
 FLOOR = {"n": 60, "n_scored": 60, "share": 0.0667, "low": 0.026, "high": 0.16}
 RATE = {"counts": "copies", "count": 34, "n": 96, "rate": 0.354, "low": 0.27, "high": 0.45}
@@ -42,7 +43,7 @@ def with_copies(label):
     )
 
 
-def test_the_answer_comes_first_then_five_copies_then_three_notes():
+def test_the_answer_comes_first_then_five_copies_then_all_that_was_left_out():
     model = with_copies("Reference") | {
         "n_failed": 4,
         "training": {"n_clips": 78, "n_compared": 70},
@@ -50,24 +51,22 @@ def test_the_answer_comes_first_then_five_copies_then_three_notes():
     }
     model["content"]["n_scored"] = 92
     assert summary_lines([model], 0.95) == [
-        "Reference, content: memorized. 35 % of the samples are copies.",
-        "Reference, motion: no evidence. Few match.",
-        "",
+        "Reference: memorized. 35 % of the samples are copies.",
+        "  No sample matches by motion; a rate above 6.1 % would have been detected.",
         "Copies:",
         *["  0.96  “a red car” matches car.mp4"] * 5,
-        "  and 29 more in the CSV file of matches",
-        "",
-        "Notes:",
-        "  * 8 of 78 training items could not be compared.",
-        "  * 4 of 96 prompts produced no sample.",
-        "  * 11 of 18 matching samples match several training items at once, perhaps",
-        "    through a common logo or layout: review them.",
-        "  and 1 more note in the report and in verdict.json",
+        "  and 29 more",
+        "Note: 8 of 78 training items could not be compared.",
+        "Note: 4 of 96 prompts produced no sample.",
+        "Note: 11 of 18 matching samples match several training items at once, perhaps",
+        "  through a common logo or layout: review them.",
+        "Note: 5 of 96 prompts have no motion score, which requires that something other",
+        "  than the camera moves.",
     ]
 
 
 def test_no_evidence_by_content_says_what_it_does_not_cover():
-    assert "does not cover loose copies" in "".join(summary_lines([changed(content={"answer": NO_EVIDENCE})], 0.95))
+    assert "Loose copies can be missed" in "".join(summary_lines([changed(content={"answer": NO_EVIDENCE})], 0.95))
 
 
 def test_the_answer_on_content_alone_refers_to_no_report_for_its_notes(monkeypatch):
@@ -75,35 +74,36 @@ def test_the_answer_on_content_alone_refers_to_no_report_for_its_notes(monkeypat
     monkeypatch.setattr(content_answer, "models_of", lambda _: {"model": model})
     monkeypatch.setattr(content_answer, "matches_table", lambda *_: None)
     lines, _, _ = content_answer.content_answer(None)
-    assert sum(line.startswith("  * ") for line in lines) > 3
+    assert sum(line.startswith("Note: ") for line in lines) > 3
     assert "verdict.json" not in "".join(lines)
 
 
 @pytest.mark.parametrize("count", [1, 2, 4, 6])
 def test_the_answers_on_several_models_fit_one_screen_and_say_a_common_note_once(count):
     lines = summary_lines([with_copies(f"step-{step}") for step in range(count)], 0.95)
-    assert len(lines) <= 19
+    assert len(lines) <= 21
     assert sum("memorized" in line and "35 %" in line for line in lines) == count
     assert sum("have no motion score" in line for line in lines) == 1
 
 
-def test_more_than_two_models_get_a_table_with_the_rates_that_the_answers_rest_on():
+def test_several_models_get_a_table_with_the_rates_that_the_answers_rest_on():
     undefined = changed(label="A model with a name that is long", content={"share": None, "answer": UNDEFINED, "worst": []})
     unsure = changed(label="C", motion={"answer": INCONCLUSIVE, "text": "It is unclear.", "remedy": "Add samples."})
-    assert summary_lines([MODEL, undefined, unsure], 0.95)[:7] == [
-        "                         Content                     Motion",
-        "Reference                memorized, 35 % copies      no evidence, under 7 %",
-        "A model with a name      not defined                 no evidence, under 7 %",
-        "  that is long",
-        "C                        memorized, 35 % copies      inconclusive",
-        "C, motion: inconclusive. It is unclear. Add samples.",
-        "",
+    assert summary_lines([MODEL, undefined, unsure], 0.95)[:8] == [
+        "Model                    Content                     Motion",
+        "Reference                memorized, 35 %             no evidence",
+        "                           34 of 96 samples            up to 6.1 % could hide",
+        "A model with a name      not defined                 no evidence",
+        "  that is long                                         up to 6.1 % could hide",
+        "C                        memorized, 35 %             inconclusive",
+        "                           34 of 96 samples",
+        "C: The answer on motion is inconclusive. It is unclear. Add samples.",
     ]
 
 
 def test_regions_have_an_answer_of_their_own():
     regions = MODEL["content"] | {"answer": INCONCLUSIVE, "text": "It is unclear.", "worst": []}
-    assert "Reference, regions: inconclusive. It is unclear." in summary_lines(
+    assert "  The answer on regions is inconclusive. It is unclear." in summary_lines(
         [changed(regions=regions, replayed={"regions": []})], 0.95
     )
 
@@ -220,26 +220,42 @@ def test_two_models_share_the_headings_and_no_pair_reads_like_another():
         motion={"recall": {"found": 1, "n": 2}, "text": "Few match. It finds half."},
         training_sources={"found_by": "", "n": 78, "n_files": 78, "n_held_out_takes": 0},
     )
-    lines = summary_lines([model | {"label": "A"}, model | {"label": "B"}], 0.95)
+    lines = summary_of_audit([model | {"label": "A"}, model | {"label": "B"}], ["content", "motion"], verbose=True)
     assert lines[1:4:2] == [
         "A, motion: no evidence. Few match. It finds half.",
         "B, motion: no evidence. Few match. It finds half.",
     ]
-    assert lines[5:10] == [
+    assert lines[4:9] == [
         "Memorized, without a verified copy:",
         "  0.96  A: “a car” (sample 0) matches t-2",
         "  0.96  B: “a car” (sample 0) matches t-2",
         "  0.96  A: “a car” (sample 1) matches t-2",
-        "  and 15 more in the CSV file of matches",
+        "  and 15 more",
     ]
-    assert lines[10].startswith("For review: the pixels of 4 samples")
+    assert lines[9].startswith("For review: the pixels of 4 samples")
     assert sum(line.startswith(("Memorized", "For review")) for line in lines) == 2
 
 
 @pytest.mark.parametrize(("component", "is_said"), [("audio_vae", True), ("sound_tokenizer", True), ("vae", False)])
 def test_the_sound_of_a_model_is_said_not_to_be_compared(component, is_said):
-    """The note is among the three of the terminal, whatever else was left out."""
+    """The terminal has the note, whatever else was left out."""
     files = {f"{component}/config.json": "0" * 64}
     model = changed(model={"files": files}, n_failed=4, training={"n_compared": 70}, without_input={"n": 1, "of": 96})
     assert ("sound, which was not compared" in "\n".join(summary_lines([model], 0.95))) == is_said
     assert (notes_on(model)[0].kind == "sound") == is_said
+
+
+@pytest.mark.parametrize(
+    ("content", "motion", "word"),
+    [
+        (REPLAYS, INCONCLUSIVE, "memorized"),
+        (NO_EVIDENCE, REPLAYS, "memorized"),
+        (NO_EVIDENCE, INCONCLUSIVE, "inconclusive"),
+        (UNDEFINED, UNDEFINED, "inconclusive"),
+        (NO_EVIDENCE, UNDEFINED, "no evidence"),
+    ],
+)
+def test_people_and_scripts_get_the_gravest_answer(content, motion, word):
+    model = changed(content={"answer": content}, motion={"answer": motion})
+    assert overall_answer([changed(content={"answer": NO_EVIDENCE}), model]) == word
+    assert summary_lines([model], 0.95)[0].startswith(f"Reference: {word}")

@@ -25,7 +25,7 @@ from .._report.verdict_file import read_verdict
 from .._verify.grades import SCENE
 from .._weights.pinned import weights_in
 from .._workflow.followed_files import WORKING_FOLDER
-from .._workflow.outdated_verdict import OUTDATED
+from .._workflow.outdated_verdict import OUTDATED, contradicting_table
 from ..errors import ClipError, VidmemError
 
 PAIRS, HEIGHT = 8, 160
@@ -190,6 +190,8 @@ def load_results(path: Path | str) -> Result:
             raise VidmemError("a current verdict", "one that a later run contradicts", str(path), "run vidmem audit again")
         raise VidmemError("a finished audit", "no verdict.json", str(path), "give results/<run> after its run has ended")
     verdict, table = read_verdict(file, "results"), root / "tables/matches.csv"
+    if newer := contradicting_table(file):
+        warnings.warn(f"This answer is outdated: {newer} contradicts it. Run vidmem audit again.", stacklevel=2)
     if file.name == "verdict.json" and table.is_file() and any("coverage" in model for model in verdict["models"].values()):
         matches = read_matches(table)
     else:

@@ -158,7 +158,7 @@ def _add_named_options(own: Parser, name: str) -> None:
         own.add_argument(
             "--fail-on-inconclusive",
             action="store_true",
-            help=f"exit with {COPIES_FOUND} if an answer is inconclusive, as when many files cannot be read",
+            help=f"exit with {COPIES_FOUND} if the answer is inconclusive, or if only motion is memorized",
         )
     if name == "audit":
         own.add_argument(

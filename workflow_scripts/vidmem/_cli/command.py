@@ -26,7 +26,7 @@ from .._base.code_location import workflow_folder
 from .._base.levels import SIDE_AXES, SIDE_OPTIONS, option_text
 from .._base.machine.faults import MachineError
 from .._base.machine.system import WINDOWS, as_typed, relative
-from .._config.first_look import BRIEF, is_of_folders
+from .._config.first_look import BRIEF, VERBOSE, is_of_folders
 from .._config.strict_yaml import read_strictly
 from .._follow.stopping import Stop
 from .._workflow.outdated_verdict import OUTDATED
@@ -103,7 +103,7 @@ def _run(given: Namespace) -> int:
     program = ("-m", "snakemake") if shown or are_switched_off() else BRIEF_SNAKEMAKE
     command = [sys.executable, *program, *call]
     environment = {"PYTHONUTF8": "1"} if WINDOWS else {}  # Snakemake reads rules and writes logs in the system's encoding
-    environment |= os.environ | {BRIEF: "" if shown else "1"}
+    environment |= os.environ | {BRIEF: "" if shown else "1", VERBOSE: "1" * given.verbose}
     status = run_snakemake(command, environment, stdout=2 if as_json else None)
     if status or dry or given.command == "gate":
         return status
@@ -163,10 +163,10 @@ def _has_failed(given: Namespace, root: Path) -> bool:
 
 
 def _is_inconclusive(models: Iterable[Mapping[str, Any]]) -> bool:
-    """Whether that is the answer on some model. Memorized motion does not settle its content."""
+    """Whether some model is neither cleared nor memorized by content. --fail-on-memorized covers the latter."""
     from .._report.outcome import overall_answer
 
-    return any(overall_answer([own]) == "inconclusive" for model in models for own in (model, {"content": model["content"]}))
+    return any(model["content"]["answer"] != "replays" and overall_answer([model]) != "no evidence" for model in models)
 
 
 def _stored(root: Path, command: str) -> dict[str, Any]:

@@ -3,12 +3,16 @@
 from __future__ import annotations
 
 import json
+import os
 from argparse import Namespace
+from collections.abc import Sequence
 from contextlib import suppress
+from itertools import takewhile
 from pathlib import Path
 
 from .._base.code_location import workflow_folder
 from .._config.schema import load_schema
+from .._workflow.outdated_verdict import contradicting_table
 from ..errors import VidmemError
 from .follow_options import CORES
 
@@ -30,7 +34,25 @@ def new_verdict_of(given: Namespace) -> str | None:
     """The second verdict of the command; None if an audit is to make it."""
     if not all(map(is_verdict, given.configurations)):
         return None
-    return next((word for word in (*given.configurations, *given.rest) if "=" not in word and is_verdict(word)), None)
+    # Unfinished or damaged results count, too. As a target of Snakemake, they would let the old audit pass against itself.
+    free = takewhile(lambda word: not word.startswith("-"), _without_cores(given.rest))
+    results = [word for word in free if word.endswith(".json") or "/" in word or Path(word).is_dir()]
+    return next(
+        (
+            word
+            for word in (*given.configurations, *results, *filter(is_verdict, given.rest))
+            if "=" not in word or os.path.exists(word)
+        ),
+        None,
+    )
+
+
+def _without_cores(words: Sequence[str]) -> list[str]:
+    """Scripts may pass --cores to every command."""
+    options = ("--cores", "-c")
+    return [
+        word for before, word in zip(["", *words], words) if {before, word}.isdisjoint(options) and not CORES.fullmatch(word)
+    ]
 
 
 def compare_results(given: Namespace, new: str) -> int:
@@ -43,9 +65,7 @@ def compare_results(given: Namespace, new: str) -> int:
     from .._report.gate.table import gate_table
     from .._report.verdict_file import read_verdict
 
-    others = CORES.sub(
-        "", " ".join(word for word in (*given.configurations, *given.rest, *given.targets) if word != new)
-    ).split()
+    others = [word for word in (*given.configurations, *_without_cores(given.rest), *given.targets) if word != new]
     options = ("labels", "weights", "content_threshold", "motion_threshold")
     others += [f"--{name.replace('_', '-')}" for name in options if getattr(given, name) is not None]
     if others:
@@ -57,6 +77,9 @@ def compare_results(given: Namespace, new: str) -> int:
         rules["new_sources"] = 0
     before = read_verdict(verdict_path(given.subject), "the older verdict")
     now = read_verdict(verdict_path(new), "the new verdict")
+    if newer := contradicting_table(verdict_path(new)):
+        raise VidmemError("a current verdict", f"one that {newer} contradicts", new, "run vidmem audit again")
     table = gate_table(now, before, rules, sections["interval"]["properties"]["level"]["default"])
+    print("These are the default rules. For limits, name the new audit's configuration in place of its verdict.")
     print(gate_text(table, now["models"]))
     return int(not table["passes"].all())

@@ -13,6 +13,8 @@ from .strict_yaml import read_strictly
 OPTIONS = ("--configfile", "--configfiles")
 JOB = "--target-jobs"
 """Option that only the process of a job has."""
+VERBOSE = "VIDMEM_VERBOSE"
+"""Variable by which the command asks for the whole answer."""
 BRIEF = "VIDMEM_BRIEF"
 """Variable with which the command `vidmem` asks for progress and the answer only; it is empty with --verbose."""
 

@@ -12,7 +12,6 @@ from typing import Any
 import numpy as np
 
 from .._base.cache import Entry, array_hash, content_hash
-from .._base.clip_table import clip_row
 from .._base.hashes import hash_file, hash_frames
 from .._base.identity import hash_text
 from .._base.logs import LOGGER
@@ -248,6 +247,8 @@ def wanted_of(corpus: dict, source: dict) -> Wanted:
 
 
 def _row(name: str, item: Item, record: ClipRecord, first: int) -> dict:
+    from .._base.clip_table import clip_row  # it loads pandas, which reading a header does not need
+
     return clip_row(
         _provenance(item, record),
         clip_id=item.clip_id,

@@ -99,9 +99,7 @@ def _further_answer(kind: str, found: Mapping[str, Any]) -> str:
     if found["answer"] != NO_EVIDENCE:
         return f"The answer on {kind} is {WORDS[found['answer']]}. {_finding(found)}"
     if "bound" in found and not found.get("rests_on", {}).get("count"):
-        return (
-            f"No copied {kind.removesuffix('s')} was found; a rate above {percent_up(found['bound'])} would have been detected."
-        )
+        return f"No sample matches by {kind}; a rate above {percent_up(found['bound'])} would have been detected."
     return f"There is no evidence of copied {kind}. {_finding(found)}"
 
 

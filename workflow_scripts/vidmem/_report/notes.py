@@ -464,6 +464,9 @@ def _matches(model: Model, kind: str) -> Iterator[Note]:
         verb = "has" if unscored == 1 else "have"
         text = f"{unscored} of {total} {things(model)} {verb} no {kind.removesuffix('s')} score{why}."
         yield Note(f"no_{kind}_score", EXPLAINS, {"n": unscored, "of": total}, text)
+    if found["answer"] == NO_EVIDENCE and (recall := found.get("recall")) and 2 * recall["found"] < recall["n"]:
+        text = f"The search by {kind} is weak on this data: it finds only {recall['found']} of {recall['n']} edited copies."
+        yield Note("low_recall", NOT_COMPARED, {"n": recall["found"], "of": recall["n"]}, text)
     count = len(model["replayed"][kind])
     if found["answer"] == NO_EVIDENCE and count and not found.get("findings"):  # by content, the note on scenes has them
         text = f"{some(count, things(model, 1))} {'is' if count == 1 else 'are'} flagged by {kind} and worth a look"

@@ -220,6 +220,8 @@ def _note_lines(models: Sequence[Model], kinds: Sequence[str], verbose: bool) ->
 def _is_warning(note: Note, models: Sequence[Model]) -> bool:
     if note.kind == "no_motion_score":
         return any(model["motion"]["answer"] == NO_EVIDENCE for model in models)
+    if note.kind in ("held_out_takes", "real_copies", "common_scenes"):
+        return any(model["content"]["answer"] != REPLAYS for model in models)
     if note.kind == "regularization":
         return note.numbers["n"] > 0
     return note.priority == NOT_COMPARED or (note.priority < DETAIL and note.kind in _WARNINGS)

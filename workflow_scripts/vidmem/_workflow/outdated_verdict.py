@@ -14,17 +14,24 @@ OUTDATED = "outdated-"
 ANSWER_FILES = ("verdict.json", "report.html", "statement.md", "tables/matches.csv", "tables/checkpoints.csv")
 
 
-def put_aside_if_outdated(root: Path) -> bool:
-    """Rename the files with the answer of a run, if a newer table of matches disagrees with them. Return whether it does."""
-    verdict = root / "verdict.json"
-    for table in (root / "content.csv", root / "tables/matches.csv"):
-        with suppress(FileNotFoundError, ValueError, KeyError, csv.Error):  # absent, damaged, or of a release
+def contradicting_table(verdict: Path) -> Path | None:
+    """A table of matches of the same run that is newer than a verdict, and disagrees with it."""
+    for table in (
+        (verdict.parent / "content.csv", verdict.parent / "tables/matches.csv") if verdict.name == "verdict.json" else ()
+    ):
+        with suppress(OSError, ValueError, KeyError, csv.Error):  # absent, damaged, or of a release
             if table.stat().st_mtime > verdict.stat().st_mtime and _disagree(table, _models_in(verdict)):
-                for file in (root / name for name in ANSWER_FILES):
-                    if file != table and file.exists():
-                        file.replace(_aside(file))
-                return True
-    return False
+                return table
+    return None
+
+
+def put_aside_if_outdated(root: Path) -> bool:
+    """Rename the files with the answer of a run, if a newer table contradicts them. Return whether one does."""
+    table = contradicting_table(root / "verdict.json")
+    for file in (root / name for name in ANSWER_FILES) if table else ():
+        if file != table and file.exists():
+            file.replace(_aside(file))
+    return table is not None
 
 
 def remove_outdated(root: Path) -> None:
@@ -43,22 +50,25 @@ def _models_in(file: Path) -> dict[str, Any]:
 
 
 def _disagree(table: Path, models: dict[str, Any]) -> bool:
-    """Whether a table of matches has other counts than a verdict, or the JSON beside it has another answer."""
-    samples = defaultdict[tuple[str, str], set[str]](set)
+    """Whether a table of matches has other findings than a verdict, or the JSON beside it has another answer."""
+    rows = defaultdict[tuple[str, str], list[dict[str, str]]](list)
     with open(table, encoding="utf-8-sig", newline="") as file:
         for row in csv.DictReader(file):
-            for column in ("score", "memorized", "verified") if row["kind"] == "content" else ():
-                if row[column] not in ("", "False"):
-                    samples[row["model"], column].add(row["generated_id"])
-    newer = _models_in(table.with_suffix(".json")) if table.with_suffix(".json").exists() else models
-    if newer.keys() != models.keys() or any(name not in models for name, _ in samples):
+            rows[row["model"], row["kind"]].append(row)
+    if any(name not in models or _has_other_findings(own, models[name][kind]) for (name, kind), own in rows.items()):
         return True
-    for name, model in models.items():
-        content = model["content"]
-        stated = {"verified": content["verified"]["n"]}
-        if memorized := content.get("memorized"):
-            stated |= {"score": memorized["n"], "memorized": memorized["count"]}
-        has_other_counts = any(len(samples[name, column]) != count for column, count in stated.items())
-        if has_other_counts or content["answer"] != newer[name]["content"]["answer"]:
-            return True
-    return False
+    newer = _models_in(table.with_suffix(".json")) if table.with_suffix(".json").exists() else {}
+    return any(model["content"]["answer"] != models[name]["content"].get("answer") for name, model in newer.items())
+
+
+def _has_other_findings(rows: list[dict[str, str]], found: dict[str, Any]) -> bool:
+    """Compare the rows of one model and kind with that part of its verdict, as far as its release has stated it."""
+    stated = {"verified": found.get("verified", {}).get("n", 0)}
+    if flagged := found.get("per_sample"):
+        stated |= {"score": flagged["n"], "flagged": round(flagged["rate"] * flagged["n"])}
+    if memorized := found.get("memorized"):
+        stated["memorized"] = memorized["count"]
+    counts = {column: len({row["generated_id"] for row in rows if row[column] not in ("", "False")}) for column in stated}
+    copies = {(row["generated_id"], row["training_id"]) for row in rows if row["verified"] == "True"}
+    named = {(pair["generated"], pair["training"]) for pair in found["worst"] if pair.get("verified")}
+    return counts != stated or not named <= copies

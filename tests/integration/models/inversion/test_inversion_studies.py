@@ -9,12 +9,13 @@ import torch
 from diffusers import DDIMScheduler, FlowMatchEulerDiscreteScheduler
 from scipy import stats
 
+from vidmem import load_pipeline
 from vidmem._base.seeding import seed_of
 from vidmem._base.statistics import IntervalRule
 from vidmem._models.inversion.adapters import InvertibleModel
 from vidmem._models.inversion.chance import COLUMNS, chance_rows, inverted_row
 from vidmem._models.inversion.engine import Target
-from vidmem._models.inversion.membership import REACH, membership_scores
+from vidmem._models.inversion.membership import REACH, guidance_magnitude, membership_scores
 from vidmem._models.inversion.outcome import factor_table, image_means, join_presets, membership_table, split_presets
 from vidmem._models.inversion.plans import HOPS, LEVELS, NOISES
 from vidmem._models.noising import path_of
@@ -189,3 +190,17 @@ def test_chance_counts_samples_tests_and_pairs():
     assert table[["n", "found"]].to_numpy().tolist() == [[5, 2], [10, 3], [4, 1], [3, 0]]
     held = pd.DataFrame(scores_of("m", [(64, 0.1), (0, 0.2), (0, math.inf)]))
     assert inverted_row("m", held, INTERVAL)[2:5] == (2, 1, 0.5)
+
+
+@torch.no_grad()
+def test_the_magnitude_is_that_of_the_pipelines_own_networks(root):
+    pipeline = load_pipeline("StableDiffusionPipeline", root / "reference_models/text-to-image")
+    model = InvertibleModel(pipeline, (32, 32))
+    target = Target("wall", np.zeros((1, 32, 32, 3), np.uint8), "a brick wall")
+    noise = torch.randn(NOISES, *model.shape, generator=torch.Generator().manual_seed(seed_of("magnitude", 3, "wall")))
+    last = pipeline.scheduler.config.num_train_timesteps - 1
+    told, untold = (
+        pipeline.unet(noise, last, text).sample for text in pipeline.encode_prompt(target.caption, "cpu", NOISES, True)
+    )
+    wanted = np.mean([float(difference.square().sum().sqrt()) for difference in told - untold])
+    assert guidance_magnitude(model, target, 3) == pytest.approx(wanted, rel=1e-4)

@@ -6,7 +6,7 @@ import torch
 
 from vidmem._models.inversion.acceptance import AcceptanceRule, accept
 from vidmem._models.inversion.objective import divergence, nats_per_image
-from vidmem._models.inversion.plans import WeightRule
+from vidmem._models.inversion.plans import WeightRule, plan_of
 from vidmem._models.inversion.schedule import AdaptiveWeights
 
 
@@ -52,3 +52,12 @@ def test_staged_acceptance_is_the_full_test_on_the_same_noises(stream):
     assert sampled < 40 * 8 * 3
     assert staged.calls.sum() == made
     assert accept(lambda *indices: np.zeros(len(indices[0])), 5, rule).calls.tolist() == [1 + 2 + 2] * 5
+
+
+@pytest.mark.parametrize("preset", ["ddpm", "general"])
+@pytest.mark.parametrize("value", [0, 1])
+def test_a_fixed_weight_neither_grows_nor_halves(preset, value):
+    weights = AdaptiveWeights(plan_of(preset, "", {"fixed_weight": value}).weights, 3)
+    for step in range(6):  # a loss that falls, one that stalls, and one that rises
+        weights.advance(torch.tensor([9.0 - step, 1.0, step]), check=step % 2 == 1)
+        assert weights.value.tolist() == [value] * 3

@@ -1,11 +1,15 @@
 """Tables, figures and the verdict."""
 
+import base64
 import csv
+import html
 import io
+import re
 
 import numpy as np
 import pandas as pd
 import pytest
+from PIL import Image
 
 from footage import read_video
 from vidmem._base.clip_table import clip_row, clip_table
@@ -15,7 +19,7 @@ from vidmem._decide.results import Results
 from vidmem._detection.evaluation import why_not_defined
 from vidmem._detection.tables import judged_tables, not_done_table
 from vidmem._report.exhibits.detection import detection_roc, magnitude_steps
-from vidmem._report.exhibits.figures import pair_words, plain_text, save_figure, strip
+from vidmem._report.exhibits.figures import pair_words, picture_grid, plain_text, save_figure, strip
 from vidmem._report.exhibits.matches import gallery
 from vidmem._report.exhibits.memorization import copies_figure
 from vidmem._report.exhibits.playable_clips import MARK, save_mp4, side_by_side
@@ -210,7 +214,21 @@ def test_clips_play_everywhere_and_repeat_byte_for_byte(tmp_path, stream):
     with av.open(str(tmp_path / "a.mp4")) as container:
         stream_ = container.streams.video[0]
         assert (stream_.codec_context.name, stream_.codec_context.pix_fmt) == ("h264", "yuv420p")
-    assert len(read_video(tmp_path / "a.mp4", 100, 5.0).frames) == 10
+    played = read_video(tmp_path / "a.mp4", 100, 5.0).frames
+    assert len(played) == 10
+    assert np.array_equal(played[:5], played[5:])
+
+
+def test_an_svg_has_the_pixels_that_matplotlib_would_embed(tmp_path, stream):
+    def embedded(name):
+        found = re.findall(r'base64,([^"]*)', html.unescape((tmp_path / name).read_text()))
+        return [np.asarray(Image.open(io.BytesIO(base64.b64decode(text))).convert("RGB")) for text in found]
+
+    figure = picture_grid(stream.integers(0, 255, (3, 20, 30, 3), np.uint8), ["a", "b", "c"], 2, 2.0)
+    figure.savefig(tmp_path / "plain.svg")
+    save_figure(figure, tmp_path / "quick.png")
+    assert np.shape(embedded("quick.svg")) == (3, 20, 30, 3)
+    assert np.array_equal(embedded("quick.svg"), embedded("plain.svg"))
 
 
 def test_clips_play_in_step_and_matching_frames_are_marked(stream):
@@ -270,7 +288,7 @@ def test_verdict_quotes_the_caption_of_the_corpus_that_was_searched(tmp_path):
     assert verdict["models"]["b"]["content"]["difference"] is None
     assert [verdict["models"][name]["content"]["tries"] for name in "ab"] == [1, 1]
     assert verdict["compared"] == []  # two corpora
-    assert verdict["summary"][0].startswith("Model a, content: inconclusive. 1 of 1 sample matches a training item")
+    assert verdict["summary"][0].startswith("Model a: inconclusive. 1 of 1 sample matches a training item")
     assert verdict["models"]["a"]["training"] == {"n_clips": 1, "n_compared": 1, "absent": {}}
     quoted = [verdict["models"][name]["content"]["worst"][0]["caption"] for name in "ab"]
     assert quoted == ["caption of a", "caption of b"]

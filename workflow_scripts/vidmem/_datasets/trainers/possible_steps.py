@@ -31,6 +31,7 @@ _NUMBER = re.compile(rf"{_HASH}|(?<![\d.])\d+\.\d+|(?<!\d)\d+(?:x\d+){{2,}}|(?P<
 _TOKEN = re.compile(r"\d+|[^\W\d_]+|.", re.DOTALL)
 _OF_EPOCH = re.compile(r"(?<![a-z])(e|ep|epochs?)[-_= ]?$", re.IGNORECASE)
 _OF_STEP = re.compile(r"(?<![a-z])(step|it|itr|iter|gs|model|milestone)[-_= ]?$", re.IGNORECASE)
+_OF_SAMPLE = re.compile(r"(?<![a-z])(sample|image|img|video|clip|output|out|result|gen|generated)s?[-_ ]?$", re.IGNORECASE)
 _OF_SETTING = re.compile(r"(?<![a-z])(frames?|cfg|guidance|scale|strength|size|res|rank|dim|comfyui)[-_= ]?$", re.IGNORECASE)
 
 
@@ -115,8 +116,8 @@ def _advances(places: Sequence[_Place]) -> bool:
         return False
     if not _are_consecutive(values):
         return _are_regular(values) or (len(values) == 2 and "/" in places[0].after)
-    # A loop over samples counts from 0: behind one word, or behind each prompt, as VBench does.
-    has_one_name = len({place.before for place in places}) == 1
+    # A loop over samples counts from 0: behind a word for them, or behind each prompt, as VBench does.
+    has_one_name = len({place.before for place in places}) == 1 and _OF_SAMPLE.search(before)
     if not places[0].after and values[0] == 0 and (has_one_name or prompts_in_names([place.path for place in places])):
         return False
     if "/" in places[0].after:

@@ -30,11 +30,14 @@ def by_image(scores: pd.DataFrame, evidence: pd.DataFrame, min_copies: int) -> p
     Args:
         scores, evidence: see membership_table.
         min_copies: without stated groups, the images with so many copies are compared with the held-out ones.
+            If there are none, all training images are.
     """
     columns = ["model", "image_id", "copies", "split", "group", "magnitude", "loss", "secmi"]
     order = scores.assign(invmm=ranks(scores)).groupby(["model", "image_id"])["invmm"].mean()
     images = evidence.reindex(columns=columns)
-    usual = np.select([images["split"] == "heldout", images["copies"] >= min_copies], ["held-out", "duplicated"], "")
+    is_duplicated = images["copies"] >= min_copies
+    has_none = ~images["model"].isin(images.loc[is_duplicated, "model"])
+    usual = np.select([images["split"] == "heldout", is_duplicated, has_none], ["held-out", "duplicated", "training"], "")
     return images.assign(
         group=images["group"].astype(object).where(images["group"].notna(), usual),
         invmm=[order[key] for key in zip(images["model"], images["image_id"])],

@@ -82,10 +82,11 @@ def count_groups(inversion: Mapping[str, Any]) -> int:
 
 
 def _cifar_number(file: str) -> Iterator[str]:
-    """The index of an image among the 50,000 training images of CIFAR-10, as torchvision counts them."""
+    """How lists may write an image's index among the 50,000 training images of CIFAR-10, as torchvision counts them."""
     batch, _, index = file.replace("#", "-").removeprefix("data_batch_").partition("-")
     if file.startswith("data_batch_") and batch.isdecimal() and index.isdecimal():
-        yield str((int(batch) - 1) * CIFAR_BATCH + int(index))
+        number = (int(batch) - 1) * CIFAR_BATCH + int(index)
+        yield from (f"{number:0{digits}}{ending}" for digits in (1, 5) for ending in ("", ".png"))
 
 
 def _read_groups(path: str) -> dict[str, set[str]]:

@@ -53,6 +53,7 @@ def make(run: Run) -> None:
     interval, seed = run.interval, run.settings["seed"]
     exact, chance, evidence = inverted(run)
     studies = [{"model": name, **own["study"]} for name, own in run.settings["inversions"].items() if own["study"]]
+    studies = [study for study in studies if study["factor"] != "weight"]  # which has a table of its own
     made = image_means(exact, interval.level), factor_table(exact, studies, PLANTED, interval, seed)
     scores, images, factors, membership = map(as_stated, (exact, *made, membership_table(exact, evidence, interval, seed)))
     for name, table in (("scores", scores), ("images", images)):

@@ -34,10 +34,10 @@ def make_experiments(run: Run, scores: pd.DataFrame, images: pd.DataFrame) -> No
         note = " ".join(_detection_notes(run, table, compared))
         save_exhibit(run.made("paper/invmm_detection.csv"), table, _detection_exhibit(run, table, note))
     if "paper/invmm_weight.csv" in run.outputs:
-        studies: dict[str, dict[str, str]] = {}
+        studies: dict[tuple[str, ...], dict[str, str]] = {}
         for name, keys in inversions.items():
             if keys["study"].get("factor") == "weight":
-                studies.setdefault(keys["corpus"], {})[name] = str(keys["study"]["level"])
+                studies.setdefault((keys["corpus"], keys["path"], keys["mode"]), {})[name] = str(keys["study"]["level"])
         ablation = stacked([ablation_table(scores, images, weights, run.interval) for weights in studies.values()])
         save_exhibit(run.made("paper/invmm_weight.csv"), ablation, _ablation_exhibit(ablation, run.interval.level))
         run.draw("invmm_weight", lambda: _ablation_figure(ablation), "paper")
@@ -75,8 +75,8 @@ def _detection_notes(run: Run, table: pd.DataFrame, compared: list[str]) -> Iter
     for name in compared:
         methods = {*table.loc[table["model"] == name, "method"]}
         if absent_group_lists(inversions[name]):
-            yield f"{run.label_of(name)} has no groups, because their lists were not there."
-        elif not methods:
+            yield f"{run.label_of(name)} lacks the lists of its groups, so its images were drawn by their split."
+        if not methods:
             yield f"{run.label_of(name)} lacks positives, or negatives: a group named normal or held-out."
         elif "magnitude" not in methods and configured_plan(inversions[name]).mode == "caption":
             yield f"{run.label_of(name)} was probed by a version without the magnitude."
@@ -88,6 +88,7 @@ def _ablation_exhibit(table: pd.DataFrame, level: float) -> Exhibit:
     rows = [
         {
             "Images": row.group,
+            "Inversion": row.model,
             "Weight": row.weight,
             "Replicated": counted(row.n_replicated, row.n_images),
             "Rate of success": percent(row.rate, row.rate_low, row.rate_high),

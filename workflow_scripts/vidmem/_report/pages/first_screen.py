@@ -8,7 +8,7 @@ from typing import Any
 
 from ..._base.text import short_name
 from ..._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS
-from ..._metrics.registry import KINDS
+from ..._metrics.registry import KINDS, REGIONS
 from ..headlines import answer_text, pooled_label
 from ..notes import Model, contested_in_words, rare_scenes_in_words
 from ..outcome import leading_answer
@@ -102,7 +102,7 @@ def _flagged(found: Mapping[str, Any]) -> tuple[Any, Any]:
 
 def advice(models: Sequence[Model], to_fix: Sequence[Mapping[str, Any]]) -> list[str]:
     """What to do next, in sentences. `to_fix` has the rows of tables/training_to_fix.csv."""
-    answers = [model[kind] for model in models for kind in KINDS]
+    answers = [model[kind] for model in models for kind in (*KINDS, REGIONS) if kind in model]
     if any(found["answer"] == REPLAYS for found in answers):
         duplicated = [*dict.fromkeys(row["file"] or row["clip_id"] for row in to_fix if row["action"] in (KEEP_ONE, MERGE))]
         check = "Check the pairs below, and hold the model back."

@@ -15,7 +15,7 @@ from ..._base.machine.system import relative
 from ..._compat.formats import current_verdict
 from ..._compat.wrong_models import wrong_samples
 from ..._config.audit import Audit, audited_keys
-from ..._config.first_look import BRIEF
+from ..._config.first_look import VERBOSE
 from ..._report.empty_audit import nothing_compared
 from ..outdated_verdict import OUTDATED, put_aside_if_outdated
 from ..run.context import Run
@@ -146,7 +146,7 @@ def _audit_message(run: Run) -> str:
 
 def _is_verbose() -> bool:
     """Whether `vidmem` or `snakemake` was asked for all that it has to say."""
-    return os.environ.get(BRIEF) == "" or "--verbose" in sys.argv
+    return bool(os.environ.get(VERBOSE)) or "--verbose" in sys.argv
 
 
 def _next_steps(run: Run, verdict: Mapping[str, Any]) -> list[str]:
