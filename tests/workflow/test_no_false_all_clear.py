@@ -41,7 +41,6 @@ def test_answers_follow_the_samples(weights, tmp_path):
     assert run("content", "--fail-on-copies", "--fail-on-memorized").returncode == 0
 
     (tmp_path / "out/copy.png").write_bytes(copy)
-    (tmp_path / "out/chelsea.png").write_bytes(copy)
     assert run("audit", "--fail-on-inconclusive").returncode == 0
     assert (vidmem.load_results(root).answer, vidmem.load_results(tmp_path / "old.json").answer) == ("memorized", "no evidence")
     assert not list(root.resolve().rglob("outdated-*"))

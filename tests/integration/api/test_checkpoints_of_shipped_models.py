@@ -55,7 +55,10 @@ def test_the_image_model_copies_at_its_last_checkpoint_and_not_at_its_first(root
     assert table["copies"].tolist() == [0, len(result.copies)]
     assert table["mean_similarity"].is_monotonic_increasing
     *answer, weights = map(str.strip, repr(result).splitlines()[:3])
-    assert " ".join(answer) == "Copies begin at step 9000. Step 9000 is ruled out. The last checkpoint before that is step 333."
+    assert (
+        " ".join(answer) == "Copies begin at step 9000. Step 9000 is ruled out, so do not use it. "
+        "The last checkpoint before that is step 333."
+    )
     assert weights.endswith("games-step00000333.safetensors")
     counts = ["step", "samples", "copies"]
     assert pd.read_csv(result.path / "tables/checkpoints.csv")[counts].to_dict() == table[counts].to_dict()

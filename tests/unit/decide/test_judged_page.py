@@ -18,6 +18,7 @@ CONDITIONS = {
     "shows a template": "template > 0 and decision == ''",
     "shows one place or person, by its pixels or your decision": "pixels_show_scene or decision == 'same scene'",
     "is flagged": "flagged",
+    "is flagged, and a verified copy by content": "flagged and is_copy_by_content",
     f"scores {WORTH_A_LOOK} or more": f"score >= {WORTH_A_LOOK}",
     "scores less": f"score < {WORTH_A_LOOK}",
     "is not flagged": "not flagged",
@@ -61,7 +62,7 @@ def all_pairs() -> pd.DataFrame:
         **common,
     )
     without_match = combinations(kind=["content", "motion"])
-    return findings_from(content + combinations(kind=["motion"], **common) + without_match)
+    return findings_from(content + combinations(kind=["motion"], is_copy_by_content=either, **common) + without_match)
 
 
 def test_the_first_row_that_applies_gives_the_columns_of_every_pair(root: Path) -> None:

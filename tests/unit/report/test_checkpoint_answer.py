@@ -30,26 +30,33 @@ def answer_on(steps, content_answer="replays", real=REAL, found=None, **changes)
     [
         (
             {1000: "AAB", 250: "...", 500: "...", 750: "A.."},
-            "Copies begin at step 750. Steps 750 to 1000 are ruled out. The last checkpoint before that is step 500.",
+            "Copies begin at step 750. Steps 750 to 1000 are ruled out, so do not use them. "
+            "The last checkpoint before that is step 500.",
             500,
         ),
         (
             {1: "...", 2: "A..", 3: "..."},
-            "Copies begin at step 2. Steps 2 to 3 are ruled out. The last checkpoint before that is step 1.",
+            "Copies begin at step 2. Steps 2 to 3 are ruled out, so do not use them. "
+            "The last checkpoint before that is step 1.",
             1,
         ),
         (
             {1: "...", 2: "???", 3: "A.."},
-            "Copies begin at step 3. Step 3 is ruled out. The last checkpoint before that is step 1.",
+            "Copies begin at step 3. Step 3 is ruled out, so do not use it. The last checkpoint before that is step 1.",
             1,
         ),
         ({1: "...", 2: "...", 3: "???"}, "No copy was found up to step 2, so no checkpoint is ruled out.", 2),
-        ({0: "...", 1: "A.."}, "Copies begin at step 1. Step 1 is ruled out. No earlier step was compared.", None),
+        (
+            {0: "...", 1: "A.."},
+            "Copies begin at step 1. Step 1 is ruled out, so do not use it. No earlier step was compared.",
+            None,
+        ),
         ({0: "..."}, "No sample of a trained checkpoint has been compared.", None),
         (
             {1: "...", 2: "mmm"},
             "No copy is verified, but memorized samples begin at step 2. "
-            "Step 2 is ruled out. The last checkpoint before that is step 1.",
+            "Step 2 is ruled out, so do not use it. "
+            "The last checkpoint before that is step 1.",
             1,
         ),
     ],
@@ -64,7 +71,8 @@ def test_a_checkpoint_whose_samples_are_half_memorized_is_rejected_before_the_fi
     steps = {1: "....", 2: "m...", 3: "mm..", 4: "Amm."}
     assert answer_on(steps).headline() == (
         "Copies begin at step 4, but step 3 already shows memorization in 2 of 4 samples. "
-        "Steps 3 to 4 are ruled out. The last checkpoint before that is step 2."
+        "Steps 3 to 4 are ruled out, so do not use them. "
+        "The last checkpoint before that is step 2."
     )
     assert answer_on(steps, "inconclusive").training.chosen.step == 3
 
@@ -73,7 +81,8 @@ def test_what_the_base_model_copies_is_not_blamed_on_the_training():
     answer = answer_on({0: "A..", 100: "A..", 200: "AB."}, excused=["a.png"])
     assert [(one.copies, one.new_copies) for one in answer.training.checkpoints] == [(1, 0), (1, 0), (2, 1)]
     assert answer.headline() == (
-        "New copies begin at step 200. Step 200 is ruled out. The last checkpoint before that is step 100. "
+        "New copies begin at step 200. Step 200 is ruled out, so do not use it. "
+        "The last checkpoint before that is step 100. "
         "Copies of a.png are excused, because the base model already makes them."
     )
 

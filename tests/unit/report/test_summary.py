@@ -92,9 +92,9 @@ def test_several_models_get_a_table_with_the_rates_that_the_answers_rest_on():
     assert summary_lines([MODEL, undefined, unsure], 0.95)[:8] == [
         "Model                    Content                     Motion",
         "Reference                memorized, 35 %             no evidence",
-        "                           34 of 96 samples            up to 6.1 % could hide",
+        "                           34 of 96 samples            its rate is below 6.1 %",
         "A model with a name      not defined                 no evidence",
-        "  that is long                                         up to 6.1 % could hide",
+        "  that is long                                         its rate is below 6.1 %",
         "C                        memorized, 35 %             inconclusive",
         "                           34 of 96 samples",
         "C: The answer on motion is inconclusive. It is unclear. Add samples.",

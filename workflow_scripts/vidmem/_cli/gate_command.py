@@ -61,6 +61,7 @@ def compare_results(given: Namespace, new: str) -> int:
     Raises:
         VidmemError: an option that only an audit can follow, or verdicts that cannot be compared.
     """
+    from .._report.gate.comparable import with_other_samples
     from .._report.gate.rows import gate_text
     from .._report.gate.table import gate_table
     from .._report.verdict_file import read_verdict
@@ -79,7 +80,7 @@ def compare_results(given: Namespace, new: str) -> int:
     now = read_verdict(verdict_path(new), "the new verdict")
     if newer := contradicting_table(verdict_path(new)):
         raise VidmemError("a current verdict", f"one that {newer} contradicts", new, "run vidmem audit again")
-    table = gate_table(now, before, rules, sections["interval"]["properties"]["level"]["default"])
+    table = gate_table(now, with_other_samples(now, before), rules, sections["interval"]["properties"]["level"]["default"])
     print("These are the default rules. For limits, name the new audit's configuration in place of its verdict.")
     print(gate_text(table, now["models"]))
     return int(not table["passes"].all())

@@ -95,15 +95,16 @@ class RunAnswer:
             onset += f"but {self.label(rejected)} already shows memorization in {memorized}."
         else:
             onset = f"No {copy} is verified, but memorized samples begin at {self.label(rejected)}."
-        ruled_out = f"{self.label(rejected)} is"
+        ruled_out = f"{self.label(rejected)} is ruled out, so do not use it"
         if len(training.ruled_out) > 1:
-            ruled_out = f"{self.unit}s {self.number(rejected)} to {self.number(training.ruled_out[-1])} are"
+            last = self.number(training.ruled_out[-1])
+            ruled_out = f"{self.unit}s {self.number(rejected)} to {last} are ruled out, so do not use them"
         rest = f"No earlier {self.unit} was compared"
         if training.chosen:
             rest = f"The last checkpoint before that is {self.label(training.chosen)}"
         if training.chosen and self.number(training.chosen) in self.doubtful_weights:
             rest += ", but its weights may have been overwritten"
-        return f"{onset} {ruled_out.capitalize()} ruled out. {rest}."
+        return f"{onset} {ruled_out.capitalize()}. {rest}."
 
     def _motion(self) -> Iterator[str]:
         """The motion of copies is no news, so it takes a further sample."""

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from .._base.text import on_one_line, percent, percent_up, sentence, some
-from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, WORDS
+from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, WORDS, cause_of
 from .._decide.evidence import FLAGGED_PROMPTS, MEMORIZED
 from .._metrics.registry import KINDS, REGIONS
 from .notes import SAMPLE_LISTS, Model, n_listed
@@ -52,6 +52,8 @@ def headline(model: Model, kinds: Sequence[str]) -> list[str]:
     word, leading = leading_answer(model)
     about = "" if leading == "content" else f" {leading}" if word == REPLAYS else f" on {leading}"
     finding = _finding(model[leading])
+    for unusable in model.get("unusable", {}).values():  # a note below has the cause, with a file
+        finding = finding.replace(cause_of(unusable), "")
     others = [kind for kind in answered_kinds(model, kinds) if kind != leading]
     if leading == "content" and "motion" in others and _is_motion_included(model):
         finding = f"{finding.removesuffix('.')}, motion included."
@@ -96,11 +98,13 @@ def _is_alike_inconclusive(found: Mapping[str, Any], other: Mapping[str, Any]) -
 def _further_answer(kind: str, found: Mapping[str, Any]) -> str:
     if found["answer"] == UNDEFINED:
         return f"The {kind} could not be compared: {on_one_line(found['reason'])}."
+    if found["answer"] == REPLAYS:
+        return f"It has memorized {kind}. {_finding(found)}"
     if found["answer"] != NO_EVIDENCE:
         return f"The answer on {kind} is {WORDS[found['answer']]}. {_finding(found)}"
     if "bound" in found and not found.get("rests_on", {}).get("count"):
         return f"No sample matches by {kind}; a rate above {percent_up(found['bound'])} would have been detected."
-    return f"There is no evidence of copied {kind}. {_finding(found)}"
+    return _finding(found)
 
 
 def answer_table(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
@@ -138,5 +142,5 @@ def _cell(found: Mapping[str, Any]) -> list[str]:
         unit = "prompt" if rate["counts"] == FLAGGED_PROMPTS else "sample"
         return [f"{word}, {percent(rate['rate'])}", f"  {rate['count']:,} of {some(rate['n'], unit)}"]
     if found["answer"] == NO_EVIDENCE and "bound" in found:
-        return [word, f"  up to {percent_up(found['bound'])} could hide"]
+        return [word, f"  its rate is below {percent_up(found['bound'])}"]
     return [word]

@@ -180,6 +180,8 @@ def _circumstances(evidence: Evidence, results: ModelResults) -> Circumstances:
     )
     sides = {side: own for side in ("training", "generated") if "unread" in (own := results.coverage.get(side) or {})}
     n_compared = results.counts.training.get("ok", 0)
+    if not n_compared:
+        why_undefined = why_undefined or "no training item can be compared; check the training data"
     if not n_compared and "training" in sides:
         why_undefined = f"no training item can be compared: {unread_files(sides['training'], 'training')}"
     n_absent = sum(results.counts.training.values()) - n_compared + int(row["n_failed"])

@@ -470,7 +470,7 @@ def _matches(model: Model, kind: str) -> Iterator[Note]:
     count = len(model["replayed"][kind])
     if found["answer"] == NO_EVIDENCE and count and not found.get("findings"):  # by content, the note on scenes has them
         text = f"{some(count, things(model, 1))} {'is' if count == 1 else 'are'} flagged by {kind} and worth a look"
-        yield Note("to_review", EXPLAINS, {"n": count}, f"{text}, although the rate is not above the baseline.")
+        yield Note("to_review", EXPLAINS, {"n": count}, f"{text}, although the rate is not significantly above the baseline.")
     if dismissed := found.get("dismissed"):
         text = f"Without {some(dismissed['n'], things(model, 1))} whose matches were dismissed"
         yield Note(

@@ -110,6 +110,7 @@ def _pairs(models: Sequence[Model], kinds: Sequence[str], names_samples: bool) -
     has_steps = any("checkpoints" in model for model in models)
     # With steps the closest pairs always follow, and a copy among them belongs under its own heading.
     most = _MOST_NAMED if (by_sources or len(models) > 1) and not has_steps else _MOST_PAIRS
+    has_content = False
     for kind in kinds:
         in_turn = zip_longest(*([(model, match) for match in _pairs_of(model, kind, names_samples)] for model in models))
         pairs = [pair for pair in chain.from_iterable(in_turn) if pair and _names_of(*pair) not in listed]
@@ -125,7 +126,8 @@ def _pairs(models: Sequence[Model], kinds: Sequence[str], names_samples: bool) -
                 lines.append("  and more")
         if kind == "content":
             lines += by_sources
-    if not lines or has_steps:
+            has_content = bool(lines)
+    if not has_content or has_steps:
         lines += _closest_lines(models, lines)
     return lines or closest_match_lines(models)
 
@@ -134,7 +136,11 @@ def _closest_lines(models: Sequence[Model], printed: Sequence[str]) -> list[str]
     """The closest pairs that are not among some printed lines."""
     pairs = [_pair_lines(model, match, len(models) > 1) for model, match in closest_pairs(models)]
     others = [lines for lines in pairs if "\n".join(lines) not in "\n".join(printed)]
-    heading = "Loose copies can be missed. These pairs come closest:" if others == pairs else "The next closest pairs:"
+    heading = (
+        "Loose copies can be missed. These pairs look most alike (1 is identical):"
+        if others == pairs
+        else "The next closest pairs:"
+    )
     return [heading, *chain.from_iterable(others)] if others else []
 
 
@@ -176,7 +182,8 @@ def _pairs_of(model: Model, kind: str, names_by_sources: bool) -> list[Mapping[s
         return []
     copies = [match for match in model[kind]["worst"] if match.get("verified")]
     are_others_named = names_by_sources and kind == "content" and _by_sources([model])
-    if copies or model[kind]["answer"] in (NO_EVIDENCE, UNDEFINED) or are_others_named:
+    is_counted_above = names_by_sources and kind != "content"  # even if the matches may be chance
+    if copies or are_others_named or (model[kind]["answer"] in (NO_EVIDENCE, UNDEFINED) and not is_counted_above):
         return copies
     return [match for match in model[kind]["worst"] if match["memorised"]]
 

@@ -11,7 +11,8 @@ from typing import Any
 
 OUTDATED = "outdated-"
 """What is put before the name of such a file. It stays in its folder, because the page links to other files from there."""
-ANSWER_FILES = ("verdict.json", "report.html", "statement.md", "tables/matches.csv", "tables/checkpoints.csv")
+ANSWER_FILES = ("verdict.json", "report.html", "statement.md", "tables/checkpoints.csv")
+TABLE_FILES = ("tables/matches.*", "tables/table2_memorization.*", "tables/training_to_fix.*", "tables/clips.*")
 
 
 def contradicting_table(verdict: Path) -> Path | None:
@@ -28,17 +29,20 @@ def contradicting_table(verdict: Path) -> Path | None:
 def put_aside_if_outdated(root: Path) -> bool:
     """Rename the files with the answer of a run, if a newer table contradicts them. Return whether one does."""
     table = contradicting_table(root / "verdict.json")
-    for file in (root / name for name in ANSWER_FILES) if table else ():
-        if file != table and file.exists():
-            file.replace(_aside(file))
+    patterns = () if not table else ANSWER_FILES + TABLE_FILES * (table.name == "content.csv")
+    for file in _files(root, patterns):
+        file.replace(_aside(file))
     return table is not None
 
 
 def remove_outdated(root: Path) -> None:
     """Delete what was put aside, once it has been made again."""
-    for file in (root / name for name in ANSWER_FILES):
-        if file.exists():
-            _aside(file).unlink(missing_ok=True)
+    for file in _files(root, ANSWER_FILES + TABLE_FILES):
+        _aside(file).unlink(missing_ok=True)
+
+
+def _files(root: Path, patterns: tuple[str, ...]) -> list[Path]:
+    return [file for pattern in patterns for file in root.glob(pattern)]
 
 
 def _aside(file: Path) -> Path:

@@ -69,7 +69,8 @@ def _detection_notes(run: Run, table: pd.DataFrame, compared: list[str]) -> Iter
     if not compared:
         yield "No inversion has a fixed prompt and the adaptive weight."
     if len(table):
-        yield f"The second group has the negatives. An AUC needs {FEW_IMAGES} images a group, and a TPR at 1 % 100 negatives."
+        yield f"The second group has the negatives. The AUC is printed from {FEW_IMAGES} images a group,"
+        yield "and the true-positive rate (TPR) at 1 % false positives from 100 negatives."
         yield f"{RANKING} Parentheses: {level_words(run.interval.level)}."
         yield "Wen's magnitude needs captions, and is that of the first step, as a mean over four noises."
     for name in compared:

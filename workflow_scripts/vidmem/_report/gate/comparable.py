@@ -46,6 +46,16 @@ def paired_models(now: Mapping[str, Any], before: Mapping[str, Any]) -> dict[str
     raise VidmemError("a model of the same name in both verdicts", f"{mine} and {theirs}", "against", "name them alike")
 
 
+def with_other_samples(now: Mapping[str, Any], before: Mapping[str, Any]) -> dict[str, Any]:
+    """The older verdict, with leave for samples without prompts to have other names. Their rates are then compared unpaired."""
+    models = dict(before["models"])
+    for mine, theirs in paired_models(now, before).items():
+        one, other = now["models"][mine], models[theirs]
+        if not one["prompted"] and not other["prompted"] and names_prompts(one, other) and one["prompts"] != other["prompts"]:
+            models[theirs] = other | {"other_samples": "the audits have different samples, so these are not paired"}
+    return {**before, "models": models}
+
+
 def check_comparable(now: Mapping[str, Any], before: Mapping[str, Any], share: float) -> None:
     """Check that two verdicts say the same thing of different models.
 
@@ -155,6 +165,8 @@ def _check_prompts(name: str, now: Mapping[str, Any], before: Mapping[str, Any],
 
     If an audit does not name its prompts, their numbers are compared.
     """
+    if "other_samples" in before:
+        return
     known = names_prompts(now, before)
     mine, theirs = (set(model["prompts"] if known else map(str, range(model["n_prompts"]))) for model in (now, before))
     common, most = mine & theirs, max(len(mine), len(theirs))
@@ -168,5 +180,5 @@ def _check_prompts(name: str, now: Mapping[str, Any], before: Mapping[str, Any],
 
 
 def names_prompts(one: Mapping[str, Any], other: Mapping[str, Any]) -> bool:
-    """Whether both audits say which prompts they had."""
-    return one["prompts"] is not None and other["prompts"] is not None
+    """Whether both audits say which prompts they had, so that these can be paired."""
+    return one["prompts"] is not None and other["prompts"] is not None and "other_samples" not in other

@@ -218,7 +218,7 @@ def _unpaired(one: Mapping[str, Any], other: Mapping[str, Any], kind: str, level
     return {
         "before": before.value, "now": now.value, "n": sizes[1], "p": float(scipy.stats.fisher_exact(table).pvalue),
         "test": "Fisher", "difference": difference.value, "low": difference.low, "high": difference.high,
-        "note": f"one verdict is of an earlier version, which does not name its {things(one)}",
+        "note": other.get("other_samples", f"one verdict is of an earlier version, which does not name its {things(one)}"),
     }  # fmt: skip
 
 

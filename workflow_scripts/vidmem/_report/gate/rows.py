@@ -63,7 +63,7 @@ def _lines(row: Mapping[str, Any], names: Mapping[str, str]) -> list[str]:
     new = [f"      new: {on_one_line(names.get(name, name))}" for name in row["new"].split()]
     lines = [f"{change}, {ends}, p = {row['p']:.3g} ({row['test']})", row["note"]]
     if TOO_FEW in row["note"] and not row["passes"]:
-        lines.insert(0, f"it fails because more {counted} are flagged, and so few cannot rule out a large rise")
+        lines.insert(0, f"more {counted} are flagged. That may be chance or a large rise, and the gate fails in doubt")
     return [head + lines[0], *(f"      {line}" for line in lines[1:] if line), *new]
 
 

@@ -164,8 +164,8 @@ def outdated_message(run: Run) -> str:
     if not put_aside_if_outdated(root):
         return ""
     return (
-        f"The verdict and the report of the last audit no longer hold, and are now {root}/{OUTDATED}*.\n"
-        f"Make them again with: {run.command('all')}"
+        f"The earlier audit's verdict and report say otherwise, so they are now {root}/{OUTDATED}*.\n"
+        f"Renew them, and the other tables and figures: {run.command('all')}"
     )
 
 
