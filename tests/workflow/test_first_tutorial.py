@@ -13,8 +13,7 @@ from workflow_helpers import ROOT
 
 
 def without_scores(text: str) -> str:
-    """Another encoder or processor changes the last digit of a score, and so which edited clips the self-test finds."""
-    text = re.sub(r"finds \d of", "finds N of", text)
+    """Another encoder or processor changes the last digit of a score."""
     return re.sub(r"\b0\.\d\d\b", "SCORE", text)
 
 
@@ -41,3 +40,8 @@ def test_its_commands_print_what_it_shows(weights, tmp_path):
         elif language == "text":
             assert without_scores(block) in without_scores(printed)
     assert (tmp_path / "results/samples/report.html").is_file()
+
+
+def test_the_readme_shows_its_answer():
+    shown = re.search(r"^```text\n.*?^```", (ROOT / "README.md").read_text(encoding="utf-8"), re.M | re.S)[0]
+    assert shown in (ROOT / "docs/tutorials/first-audit.md").read_text(encoding="utf-8")

@@ -154,10 +154,10 @@ def _has_failed(given: Namespace, root: Path) -> bool:
     """Whether an audit has found what one of the options --fail-on-... asks about."""
     _, has_copies = _answer(root, given.command, as_json=False)
     models = _stored(root, given.command)["models"].values()
-    is_memorized = any(model["content"]["answer"] == "replays" for model in models)  # single samples may be false positives
     return (
         (given.fail_on_copies and has_copies)
-        or (given.fail_on_memorized and is_memorized)
+        # Single samples may be false positives, so this option asks for the answer on the whole model.
+        or (given.fail_on_memorized and any(model["content"]["answer"] == "replays" for model in models))
         or (given.fail_on_inconclusive and _is_inconclusive(models))
     )
 

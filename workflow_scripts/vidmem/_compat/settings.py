@@ -46,7 +46,7 @@ def translate(config: MutableMapping[str, Any]) -> list[str]:
 def _paper(config: Mapping[str, Any]) -> Iterator[str]:
     """Say that the preset of the video paper was corrected, unless the configuration states every corrected key itself."""
     if config.get("preset") == "paper-video" and not all(_states(config, key) for key in _CORRECTED):
-        yield "preset: paper-video has the paper's settings. Release b8fa1d5 had others, which docs/how-to/upgrade.md lists"
+        yield "preset: paper-video has the paper's settings. Release 0.1.0 had others, which docs/how-to/upgrade.md lists"
 
 
 def _states(config: Mapping[str, Any], key: str) -> bool:

@@ -114,7 +114,7 @@ def answer_table(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
     remarks: dict[str, list[str]] = {}
     for model in models:
         label = textwrap.wrap(on_one_line(pooled_label(model)), LABEL, subsequent_indent="  ")
-        cells = [_cell(model[kind]) for kind in columns]
+        cells = [_cell(model[kind], kind) for kind in columns]
         for row in range(max(map(len, (label, *cells)))):
             lines.append(_table_line("".join(label[row : row + 1]), ["".join(cell[row : row + 1]) for cell in cells]))
         for text in _remarks(model, kinds):
@@ -135,11 +135,11 @@ def _table_line(label: str, cells: Sequence[str]) -> str:
     return " ".join([f"{label:{LABEL}} ", *(f"{cell:{CELL}}" for cell in cells)]).rstrip()
 
 
-def _cell(found: Mapping[str, Any]) -> list[str]:
+def _cell(found: Mapping[str, Any], kind: str) -> list[str]:
     """The lines of an answer with the rate that it rests on, or with its bound."""
     word = WORDS[found["answer"]]
     if found["answer"] == REPLAYS and (rate := found.get("rests_on")):
-        unit = "prompt" if rate["counts"] == FLAGGED_PROMPTS else "sample"
+        unit = "prompt" if rate["counts"] == FLAGGED_PROMPTS else "moving sample" if kind == "motion" else "sample"
         return [f"{word}, {percent(rate['rate'])}", f"  {rate['count']:,} of {some(rate['n'], unit)}"]
     if found["answer"] == NO_EVIDENCE and "bound" in found:
         return [word, f"  its rate is below {percent_up(found['bound'])}"]

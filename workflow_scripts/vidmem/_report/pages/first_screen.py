@@ -84,7 +84,7 @@ def rates_of(models: Sequence[Model]) -> tuple[list[str], list[tuple[str, bool, 
 
 def _memorized(memorized: Mapping[str, Any]) -> tuple[Any, Any]:
     """The rate of memorized samples. The real items set its threshold, so they have no rate of their own."""
-    return {**memorized, "share": memorized["rate"]}, {"words": "set the threshold"} if "test" in memorized else None
+    return {**memorized, "share": memorized["rate"]}, {"words": "used to calibrate"} if "test" in memorized else None
 
 
 def _with_baseline(rates: Mapping[str, Any] | None) -> tuple[Any, Any]:
