@@ -11,6 +11,7 @@ import pytest
 
 from vidmem._models.generation.detector_records import DETECTORS
 from vidmem._report.exhibits.detection import detection_exhibit
+from vidmem._report.exhibits.inversion import _area_or_count
 from vidmem._report.exhibits.memorization import memorization_exhibit
 from vidmem._report.exhibits.table_files import ROWS, first_rows, save_exhibit, to_latex, to_markdown
 from vidmem._report.exhibits.table_layouts import printed
@@ -157,12 +158,15 @@ def test_each_detector_has_its_own_negatives():
     assert shown.to_numpy().tolist() == [["motion magnitude †", "258"], ["both magnitudes combined", "18"]]
 
 
-@pytest.mark.parametrize(("held_out", "is_few"), [(1, True), (9, True), (10, False)])
-def test_an_auc_of_inversions_says_what_it_rests_on(held_out, is_few):
+@pytest.mark.parametrize(("held_out", "cell"), [(1, "40 of 50"), (9, "40 of 50"), (10, "0.800")])
+def test_an_auc_of_inversions_says_what_it_rests_on(held_out, cell):
     row = {"model": "m", "descriptor": "p", "copies": 4, "n_positive": 50, "n_negative": held_out, "replicated_share": 0}
     note = printed("invmm_membership", pd.DataFrame([row | dict.fromkeys(["loss", "secmi", "invmm"], "1.000")]), 0.95).note
     assert "ordered by their best SSCD" in note
-    assert ("support no conclusion" in note) == is_few
+    assert "fewer than 10 images, the cell counts" in note
+    images = pd.DataFrame({"split": ["train"] * 50 + ["heldout"] * held_out, "loss": [2] * 40 + [0] * 10 + [1] * held_out})
+    measured = pd.Series(row | {"auc": 0.8, "auc_low": 0.7, "auc_high": 0.9})
+    assert _area_or_count(measured, images.assign(model="m"), images["split"] == "train", "loss").startswith(cell)
 
 
 @pytest.mark.parametrize(("high", "has_interval"), [(0.3, True), (np.nan, False)])

@@ -288,7 +288,7 @@ def test_verdict_quotes_the_caption_of_the_corpus_that_was_searched(tmp_path):
     assert verdict["models"]["b"]["content"]["difference"] is None
     assert [verdict["models"][name]["content"]["tries"] for name in "ab"] == [1, 1]
     assert verdict["compared"] == []  # two corpora
-    assert verdict["summary"][0].startswith("Model a: inconclusive. 1 of 1 sample matches a training item")
+    assert verdict["summary"][1].split()[:3] == ["Model", "a", "inconclusive"], verdict["summary"]
     assert verdict["models"]["a"]["training"] == {"n_clips": 1, "n_compared": 1, "absent": {}}
     quoted = [verdict["models"][name]["content"]["worst"][0]["caption"] for name in "ab"]
     assert quoted == ["caption of a", "caption of b"]

@@ -152,8 +152,9 @@ def test_figure_11_draws_raw_and_normalized_scores():
     scores = pd.DataFrame({"normalisation": [*values], "value": [*values.values()]})
     figure = normalisation_figure(scores.assign(corpus="c", metric="gsscd", kind="held-out"), {"gsscd": "GSSCD"}, 0.01)
     for axis, value in zip(figure.axes, values.values(), strict=True):
-        (bar,) = [bar for bar in axis.patches if bar.get_height()]
-        assert bar.get_x() <= value < bar.get_x() + bar.get_width()
+        heights, edges, _ = axis.patches[0].get_data()
+        (filled,) = heights.nonzero()[0]
+        assert edges[filled] <= value < edges[filled + 1]
 
 
 def test_figure_12_outlines_both_regions(match):

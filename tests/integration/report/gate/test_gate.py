@@ -140,7 +140,8 @@ def test_too_few_new_prompts_to_tell_are_no_pass():
     assert table.loc["content", ["p", "passes", "note"]].tolist() == [0.125, False, f"{FEW_NEW}; set a limit or add prompts"]
     assert table.loc["motion", ["passes", "note"]].tolist() == [True, ""]
     text = gate_text(table.reset_index())
-    assert "FAIL  m, content: 14 % -> 71 % of 7 prompts" in text
+    assert "FAIL  m, content: more prompts are flagged. That may be chance or a large rise, and the gate fails in doubt" in text
+    assert "14 % -> 71 % of 7 prompts" in text
     assert f"\n      {FEW_NEW}; set a limit or add prompts\n" in text
 
 
@@ -230,7 +231,7 @@ def test_clips_of_a_model_without_prompts_are_called_clips():
         made["models"]["m"]["prompted"] = False
     assert "7.5 % -> 7.5 % of 40 samples by score, difference" in gate_text(rows(now, before).reset_index())
     now["models"]["m"]["n_failed"] = 40
-    assert [row["note"] for row in check_complete(now)] == ["40 of 40 samples were not generated"]
+    assert [row["note"] for row in check_complete(now)] == ["40 of 40 samples could not be compared"]
 
 
 def test_a_model_that_is_gone_fails_and_a_new_one_is_named():

@@ -55,8 +55,7 @@ def why_incomplete(verdict: Mapping[str, Any], model: Mapping[str, Any]) -> list
     found += lost_seconds(model, rule.missing) if model["content"].get("answer") != REPLAYS else []
     if (sheets := unsplit_files(model.get("coverage", {}))) and model["content"].get("answer") != REPLAYS:
         found.append(f"{sheets} (--grid)")
-    unmade = " prompts produced no sample" if model["prompted"] else " samples were not generated"
-    return [sentence.replace(" prompts produced no sample", unmade) for sentence in found]
+    return found
 
 
 def check_limits(verdict: Mapping[str, Any], limits: Mapping[str, float]) -> Iterator[dict]:
