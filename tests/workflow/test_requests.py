@@ -36,7 +36,8 @@ def test_the_jobs_of_a_module_ask_for_what_they_need(project, run, monkeypatch):
     requests = Requests(model)
     counts = Counter(rule for rule, _ in jobs)
     sharded = [rule for rule in cost_table()["rules"] if costs_of(rule).split]
-    assert {rule: counts[rule] for rule in (*counts, *sharded)} == {rule: len(model.jobs(rule)) for rule in (*counts, *sharded)}
+    for rule in (*counts, *sharded):
+        assert counts[rule] == sum(len(model.pieces(rule, subject)) for subject in model.subjects(rule)), rule
     for rule, job in jobs:
         resources = pairs(job, "resources")
         threads = int("".join(re.findall(r"threads: (\d+)", job)) or 1)

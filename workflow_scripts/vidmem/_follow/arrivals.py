@@ -18,9 +18,8 @@ from .._base.machine.faults import suppress_file_faults
 from .._datasets.folders.tree import ARRAYS
 from .._datasets.formats.event_files import Logged, list_images
 from .._datasets.items.item import is_event_file
-from .._datasets.trainers.name_parts import is_named_as_samples
+from .._datasets.trainers.name_parts import FOOTAGE_SUFFIXES, is_named_as_samples
 from .._video.files import state_of
-from .._workflow.setup.sides import FOOTAGE
 from .file_ends import TEMPORARY_NAME, has_end
 
 QUIET_S = 0.4
@@ -111,7 +110,9 @@ class Arrivals:
 def may_become_sample(path: Path) -> bool:
     """Whether a file is an image, a video or an array of samples by its name, or has a temporary name."""
     return (
-        path.suffix.lower() in (*FOOTAGE, *ARRAYS) or is_named_as_samples(path.name) or bool(TEMPORARY_NAME.search(path.name))
+        path.suffix.lower() in (*FOOTAGE_SUFFIXES, *ARRAYS)
+        or is_named_as_samples(path.name)
+        or bool(TEMPORARY_NAME.search(path.name))
     )
 
 

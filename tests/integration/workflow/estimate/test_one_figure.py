@@ -72,7 +72,7 @@ def test_the_papers_pairs_need_at_most_100_gpu_hours_of_raft_and_no_scan(shipped
     config = shipped("paper-video")
     of_own_videos_s = 4 * 500 * (18 * 8 - 1) / 100
     assert of_own_videos_s < priced(config, tmp_path, "flow_videos").gpu_s <= 100 * 3600
-    assert size_audit(config).model.jobs("scan_motion") == []
+    assert size_audit(config).model.subjects("scan_motion") == []
 
 
 def test_only_the_stated_items_are_held_out(shipped, tmp_path):

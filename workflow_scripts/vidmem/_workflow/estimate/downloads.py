@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from pathlib import Path
 
+from ..._config.audit import Audit
 from ..._config.model_locations import hub_repository, model_places, named_models
 from ..._config.schema import Config
 from ..._datasets.hub_datasets import located
-from ..._extract.descriptors import PRESETS
 from ..._models.kept_conversions import kept_record
 from ..._weights.fetch import cached_weights
 from ..._weights.of_run import RunWeights, weights_of_run
@@ -21,9 +21,7 @@ DOWNLOADS = {"sscd_int8": 28251299, "sscd_distilled": 3514854, "sscd_disc_mixup"
 
 def weight_names(config: Config) -> list[str]:
     """Names of the weights for the descriptors, those of the inversions, too, and for the flow."""
-    estimator = config["flow"]["estimator"]
-    flow = [] if estimator == "dis" else [estimator.replace("-", "_")]
-    return [*dict.fromkeys(PRESETS[preset].weights for preset in presets_of(config)), *flow]
+    return Audit(config).all_weights
 
 
 def presets_of(config: Config) -> list[str]:

@@ -249,9 +249,7 @@ def own_rates(results: Path, run: str, config: Config, starts: Mapping[str, floa
 
 def find_rate(rates: Sequence[Rate], of: str, variant: str = "", unit: str = "") -> Rate | None:
     """First rate with the given `of`, `variant` and `unit` ('' for any unit); None if there is none."""
-    return next(
-        (rate for rate in rates if (rate.of, rate.variant) == (of, variant) and rate.unit in (unit or rate.unit,)), None
-    )
+    return next((rate for rate in rates if (rate.of, rate.variant) == (of, variant) and unit in ("", rate.unit)), None)
 
 
 def known_rate(rates: Sequence[Rate], of: str) -> Rate:

@@ -15,8 +15,10 @@ import pandas as pd
 
 from ..._base.clip_table import REFERENCE_SPLITS
 from ..._calibrate.region_controls import REGION_CONTROLS
+from ..._config.audit import Audit
 from ..._config.coverage import is_whole, searched_corpora
 from ..._config.schema import Config
+from ..._datasets.own_layouts import SPLITS
 from ..._datasets.samples.listing import list_made
 from ..._models.generation.detector_records import asked, probed_steps
 from ..._models.prompts.prompt_lists import load_prompt_list
@@ -26,7 +28,6 @@ from ...errors import VidmemError
 from ..sizing.counting import LISTED_ITEMS, Count, count_corpus
 from ..sizing.quantities import CONTROLS_PER_CLIP
 
-SPLITS = ("member", "heldout", "image")
 EDITED = CONTROLS_PER_CLIP
 
 
@@ -174,7 +175,9 @@ def count_prompts(name: str, model: Config, corpus: Corpus, expected: Mapping[st
         return Span.of(model["unconditional"])
     prompts = model["prompts"]
     if prompts["file"]:
-        return _listed(prompts["file"], prompts["limit"], expected.get(name), lambda path: _usable(path, prompts["columns"]))
+        return _listed(
+            prompts["file"], prompts["limit"], expected.get(name), lambda path: count_usable(path, prompts["columns"])
+        )
     found = Span.of(expected[name]) if name in expected and not corpus.is_listed else corpus.prompts(prompts["splits"])
     return found.at_most(prompts["limit"]) if prompts["limit"] else found
 
@@ -185,7 +188,7 @@ def count_negatives(negatives: Config) -> Span:
         return Span.of(0)
     if Path(negatives["file"]).suffix in (".yaml", ".yml"):
         return Span.of(negatives["count"])
-    return _listed(negatives["file"], negatives["count"], None, _usable)
+    return _listed(negatives["file"], negatives["count"], None, count_usable)
 
 
 def _listed(path: str, limit: int, expected: int | None, count: Callable[[str], int]) -> Span:
@@ -197,7 +200,8 @@ def _listed(path: str, limit: int, expected: int | None, count: Callable[[str], 
     return found.at_most(limit) if limit else found
 
 
-def _usable(path: str, columns: Mapping[str, str] | None = None) -> int:
+def count_usable(path: str, columns: Mapping[str, str] | None = None) -> int:
+    """Number of the rows of a list that have a prompt."""
     return int((load_prompt_list(path, columns).table["status"] == "ok").sum())
 
 
@@ -245,7 +249,7 @@ def count_workload(config: Config, counts: Mapping[str, Count] | None = None) ->
         counts: those of its corpora, if the caller has them.
     """
     hints, models = config["estimate"], config["models"]
-    used = sorted({*searched_corpora(config), *(entry["corpus"] for entry in config["inversions"].values())})
+    used = Audit(config).read
     counts = counts or {name: count_corpus(config, name, LISTED_ITEMS) for name in used}
     corpora = {name: _as_corpus(config, name, counts[name]) for name in used}
     prompts = {name: count_prompts(name, model, corpora[model["corpus"]], hints["prompts"]) for name, model in models.items()}

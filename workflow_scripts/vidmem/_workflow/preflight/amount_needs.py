@@ -21,6 +21,7 @@ from ..._config.sharding import sharding_of
 from ..._datasets.hub_datasets import FETCHED
 from ..._datasets.layouts import LAYOUTS
 from ..._datasets.listing import LISTED_FILES, find_items
+from ..._datasets.own_layouts import SPLITS
 from ..._datasets.samples.listing import list_made
 from ..._extract.descriptors import DIMENSION
 from ..._metrics.registry import metric_of
@@ -28,7 +29,6 @@ from ..._models.inversion.groups import Groups
 from ..._models.prompts.prompt_lists import load_prompt_list
 from ..._models.signatures import is_unconditional
 from ...errors import VidmemError
-from ..estimate.workload import SPLITS
 from ..sizing.counting import LISTED_ITEMS, Count, count_corpus
 from .needs import Need, correction, in_words
 

@@ -18,8 +18,8 @@ from ..._datasets.layouts import LAYOUTS
 from ..._datasets.listing import LISTED_FILES, listed_items
 from ..._datasets.samples.listing import list_made, stray_files
 from ..._models.prompts.negatives import prompts_of_grammar
-from ..._models.prompts.prompt_lists import load_prompt_list
 from ...errors import VidmemError, fetch_command
+from ..estimate.workload import count_usable
 from .needs import Need, correction, in_words
 
 LOOKED_FOR = 200  # listed files of a source that are looked for
@@ -84,7 +84,7 @@ def _lists(config: Config) -> dict[str, tuple[str, Callable[[str], str]]]:
 
 
 def _count_of_prompts(path: str, columns: Mapping[str, str]) -> int:
-    count = int((load_prompt_list(path, columns).table["status"] == "ok").sum())
+    count = count_usable(path, columns)
     if not count:
         raise VidmemError("at least one prompt", "none", path)
     return count

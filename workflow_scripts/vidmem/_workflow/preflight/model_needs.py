@@ -16,7 +16,7 @@ from ..._base.machine.cuda import hide_unusable
 from ..._base.machine.gpu_driver import gpu_memory, visible_gpus
 from ..._base.machine.number_formats import check_precision
 from ..._base.machine.system import as_typed
-from ..._config.model_locations import check_place, hub_repository, model_places
+from ..._config.model_locations import check_place, hub_repository, model_places, named_models
 from ..._config.schema import Config
 from ..._models.families.official_grid import check_steps
 from ..._models.families.records import FAMILIES, official_family
@@ -173,7 +173,7 @@ def _model(config: Config, place: tuple, names: Sequence[str], cache: Path, comm
         return Need("Models", name, "missing", in_words(error), remedy)
     if folder and not lacking:
         bytes_here = sum(file.stat().st_size for file in folder.rglob("*") if file.is_file())
-        beside = f"; {told}" if (told := loose_notice(_entry(config, names[0]))) and key == "revision" else ""
+        beside = f"; {told}" if (told := loose_notice(named_models(config)[names[0]])) and key == "revision" else ""
         return Need("Models", name, "here", f"{revision or folder}, {size_of(Span.of(bytes_here))}{beside}")
     found = f"lacks {', '.join(lacking[:3])}{' and more' if len(lacking) > 3 else ''}" if folder else "not there"
     return _absent(config, place, names, found, command)
@@ -188,7 +188,7 @@ def _absent(config: Config, place: tuple, names: Sequence[str], found: str, comm
     """Need of a model that is absent or incomplete. The remedy depends on where the model comes from."""
     path, revision, _, key = place
     name = f"{path} ({', '.join(names)})"
-    if key == "revision" and "trained" in _entry(config, names[0]):
+    if key == "revision" and "trained" in named_models(config)[names[0]]:
         return Need("Models", name, "unknown", f"{found}; the audit trains it first")
     if not hub_repository(path):
         what = "network" if key.startswith("components.") else "pipeline"
@@ -217,12 +217,7 @@ def _records(config: Config, key: str, names: Sequence[str]) -> list[str]:
     """Files that the workflow makes for the models of a place: records of fetches, or conversions if the place is a base."""
     if key != "checkpoint.base_revision":
         return [f"results/{config['run']}/models/{name}.json" for name in names]
-    return [f"{_entry(config, name)['path']}/model_index.json" for name in names]
-
-
-def _entry(config: Config, name: str) -> Config:
-    """Keys of a model that is audited or inverted."""
-    return config["models"].get(name) or config["inversions"][name]
+    return [f"{named_models(config)[name]['path']}/model_index.json" for name in names]
 
 
 def _lacking(folder: Path, variant: str | None, key: str) -> list[str]:

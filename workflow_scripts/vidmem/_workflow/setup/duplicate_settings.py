@@ -24,6 +24,7 @@ from .folder_audit import (
     labels_section,
     name_of,
     reading_keys,
+    save_configuration,
     seen_from,
     training_sources,
     with_source_keys,
@@ -97,6 +98,5 @@ def write_settings(given: argparse.Namespace) -> Path:
             "seed": given.seed,
             "split": {"out": out, "held_out": given.share, "scenes": given.scenes, "copy": given.copy},
         }
-    file.parent.mkdir(parents=True, exist_ok=True)
-    file.write_text(yaml.safe_dump(settings, sort_keys=False), encoding="utf-8")
+    save_configuration(file, settings)
     return file

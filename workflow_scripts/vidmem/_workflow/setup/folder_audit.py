@@ -29,6 +29,7 @@ from ..._datasets.samples.first_frames import checked_folder
 from ..._datasets.samples.listing import as_source
 from ...errors import VidmemError
 from .first_pass import first_pass_by_size, with_chosen_first_pass
+from .folder_options import OF_MODEL, READING, Parser, add_options
 from .given_paths import is_dataset, is_folder, is_list, no_set_error
 from .given_sets import GivenSet
 from .path_words import with_joined_paths
@@ -66,8 +67,6 @@ def write_audit(words: Sequence[str]) -> tuple[Path, list[str]]:
     Raises:
         VidmemError: no such folder, or the results of this name are of other folders.
     """
-    from .folder_options import Parser, add_options
-
     parser = Parser("vidmem audit", allow_abbrev=False, add_help=False)
     add_options(parser)
     given, others = parser.parse_known_args(with_joined_paths(words))
@@ -218,8 +217,6 @@ def seen_from(results: Path, folder: str) -> str:
 
 
 def _check_given(given: argparse.Namespace) -> None:
-    from .folder_options import OF_MODEL
-
     if not given.training or not (given.generated or given.model):
         got = "no --training" if not given.training else "neither --generated nor --model"
         raise VidmemError("--training, with --generated or --model", got, "vidmem audit", "vidmem audit --help")
@@ -280,8 +277,6 @@ def _shown(text: str) -> str:
 
 def _kept_keys(folders: Sequence[_Keys], given: argparse.Namespace) -> list[str]:
     """The keys of READING that come from the stored configuration, and not from this command."""
-    from .folder_options import READING
-
     of_sides = [getattr(given, option, None) for option in (*SIDE_OPTIONS.values(), *SIDE_AXES.values())]
     stated = ((key, keys[key]) for keys in folders for key in keys.keys() & READING if getattr(given, key, None) is None)
     return sorted({key for key, value in stated if key not in ("levels", "axes") or value not in of_sides})
@@ -289,8 +284,6 @@ def _kept_keys(folders: Sequence[_Keys], given: argparse.Namespace) -> list[str]
 
 def reading_keys(folder: GivenSet, given: argparse.Namespace, former: _Keys, side: str) -> _Keys:
     """The path of a folder, and the keys of READING: from the command line, else as they were."""
-    from .folder_options import READING
-
     stated = {key: former.get(key) if getattr(given, key, None) is None else getattr(given, key) for key in READING}
     stated["levels"] = getattr(given, SIDE_OPTIONS[side], None) or stated["levels"]
     stated["axes"] = getattr(given, SIDE_AXES[side], None) or stated["axes"]

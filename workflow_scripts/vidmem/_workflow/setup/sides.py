@@ -23,15 +23,14 @@ from ..._datasets.folders.folder_segments import FolderSegments
 from ..._datasets.folders.named_files import walk_source
 from ..._datasets.folders.sequences import EVERY_FRAME
 from ..._datasets.folders.tree import is_packed, matcher
-from ..._datasets.items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES
 from ..._datasets.list_root import PATH, root_of_list
 from ..._datasets.samples.listing import as_source, is_folder
+from ..._datasets.trainers.name_parts import FOOTAGE_SUFFIXES
 from ...errors import VidmemError
 from .shared_arrays import Claims, claims_of, lost_arrays, names_a_part
 from .sheet_keys import sheet_keys
 from .stacks import searched_by_frame
 
-FOOTAGE = IMAGE_SUFFIXES | VIDEO_SUFFIXES
 SIDES = ("training data", "held-out data", "samples")
 """In the order in which they keep a file that lies in both of their folders alike."""
 LARGEST_LIST = 2**23
@@ -95,7 +94,7 @@ class _Side:
     def is_footage(self, name: str) -> bool:
         """Whether one of `files` is an image or a video, or holds some."""
         path = self.path / name if self.path.name != name or self.path.is_dir() else self.path
-        return path.suffix.lower() in FOOTAGE or is_packed(path) or (path == self.path and is_episode_list(path))
+        return path.suffix.lower() in FOOTAGE_SUFFIXES or is_packed(path) or (path == self.path and is_episode_list(path))
 
     def claim(self, file: str) -> tuple[int, bool, int]:
         """A file belongs to the innermost folder in which it really lies, and there to a side that names it."""
@@ -202,7 +201,7 @@ def _has_unwanted_videos(config: Config, name: str, corpus: str, keys: Config) -
     else:
         single = keys["kind"] == "folder" and config["corpora"][corpus]["frames"] == 1
     with suppress(VidmemError):  # the checks before the first job say what is wrong
-        return single and "sequences" not in keys and Folder(keys, FOOTAGE).joins_images()
+        return single and "sequences" not in keys and Folder(keys, FOOTAGE_SUFFIXES).joins_images()
     return False
 
 

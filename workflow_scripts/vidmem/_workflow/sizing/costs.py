@@ -52,7 +52,7 @@ class CostModel:
     """Predicts the jobs of an audit. Rules have their own names here, without the prefix of a module.
 
     Args:
-        samples, amounts: see Quantities.
+        amounts: see Quantities.
         has_gpu: whether jobs that ask for a GPU get one. With `device: cpu` none does.
         own_environments: see why_on_cpu.
 
@@ -63,14 +63,13 @@ class CostModel:
     def __init__(
         self,
         audit: Audit,
-        samples: Mapping[str, float] = MappingProxyType({}),
         amounts: Mapping[str, SetSize] = MappingProxyType({}),
         has_gpu: bool = True,
         own_environments: bool = False,
     ) -> None:
         self.audit = audit
         self.gpu_rates: dict[str, float] = cost_table()["gpu"] | audit.config["estimate"].get("gpu", {})
-        self._quantities = Quantities(audit, samples, amounts)
+        self._quantities = Quantities(audit, amounts)
         self._gpu_uses = gpu_uses(audit, own_environments)
         self._has_gpu = has_gpu and audit.config["device"] != "cpu"
 
@@ -148,13 +147,6 @@ class CostModel:
             subjects = [subject | {"kind": kind} for subject in subjects for kind in self._indexed_kinds(subject["corpus"])]
         return [one for one in subjects if any(_product(row.when, own) for _, own in self._each_set(rule, one))]
 
-    def jobs(self, rule: str) -> list[dict[str, str]]:
-        """The wildcards of each of these jobs."""
-        subjects = self.subjects(rule)
-        if not (split := costs_of(rule).split):
-            return subjects
-        return [subject | {split: piece} for subject in subjects for piece in self.pieces(rule, subject)]
-
     def pieces(self, rule: str, wildcards: Wildcards) -> list[str]:
         """The values of the wildcard that splits a subject into jobs; [''] if it has one job."""
         row = costs_of(rule)
@@ -177,12 +169,6 @@ class CostModel:
             for term in self.job_terms(rule, subject):
                 amounts[term._replace(amount=0)] += term.amount * len(self.pieces(rule, subject))
         return [term._replace(amount=amount) for term, amount in amounts.items()]
-
-    def rule(self, rule: str) -> Cost:
-        """The time of all jobs of a rule, and the memory of the largest."""
-        terms = self.terms(rule)
-        memory_mb = max((self.job(rule, subject).memory_mb for subject in self.subjects(rule)), default=0)
-        return Cost(_seconds(terms, "cpu"), _seconds(terms, "cuda"), memory_mb)
 
     def _all_sets(self) -> list[str]:
         audit = self.audit

@@ -66,14 +66,12 @@ class Quantities:
     """The quantities of the sets of an audit.
 
     Args:
-        samples: name of a set of samples -> their number, where the caller knows it better than the start of a run.
-        amounts: the same for the whole size of any set.
+        amounts: name of a set -> its size, where the caller knows it better than the start of a run.
     """
 
-    def __init__(self, audit: Audit, samples: Mapping[str, float], amounts: Mapping[str, SetSize]) -> None:
+    def __init__(self, audit: Audit, amounts: Mapping[str, SetSize]) -> None:
         self._audit = audit
         self._config = audit.config
-        self._samples = samples
         self._amounts = dict(amounts)
 
     def size(self, name: str) -> SetSize:
@@ -111,7 +109,7 @@ class Quantities:
         own = corpus.samples.get(self.model_of(name), corpus.size)
         return "unknown" not in (corpus.size.origin, own.origin)
 
-    def of_job(self, name: str, share: float = 1, kind: str = "content") -> dict[str, float]:
+    def of_job(self, name: str, share: float, kind: str) -> dict[str, float]:
         """All quantities of a job that does a share of the work on a set. `kind` is that of its index, if it has one."""
         corpus = self._audit.corpus_of(name)
         own = self._of_set(name)
@@ -130,10 +128,9 @@ class Quantities:
         controls = self._config["controls"]
         size = self._audit.size_of(corpus)
         clips = CONTROLS_PER_CLIP * min(controls["clips"], size.videos) + min(controls["twins"], size.videos)
+        clips += controls["camera"]
         if size.images or size.origin != "lists":  # these controls are made of images
-            clips += controls["camera"] + controls["scenes"]
-        else:
-            clips += controls["camera"]
+            clips += controls["scenes"]
         frames = self._config["corpora"][corpus]["frames"]
         if self._audit.whole:
             frames = min(frames, max(8, 2 * self._config["motion"]["k"] + 2))
@@ -147,7 +144,6 @@ class Quantities:
         if role == "mitigated":
             mitigation = self._audit.mitigations[own]
             clips = min(clips / model["samples"], mitigation["prompts"]) * mitigation["samples"]
-        clips = self._samples.get(name, clips)
         if name in self._audit.unstored:
             images = clips * counted.images / max(1, counted.items)
             files = counted._replace(items=round(clips), images=round(images))
