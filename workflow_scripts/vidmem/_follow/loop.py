@@ -12,7 +12,6 @@ from pathlib import Path
 from typing import Any
 
 import cv2
-import pandas as pd
 from tqdm import tqdm
 
 from .._base.cache import chosen_cache, using
@@ -79,7 +78,6 @@ class Follower:
             VidmemError: another run works in results/<run>, or a step fails.
         """
         cv2.setNumThreads(1)  # its threads would spin while the network needs the cores
-        pd.set_option("mode.string_storage", "python")  # on small tables, Arrow's strings take longer
         allow_open_files()
         BAR.set(partial(tqdm, leave=False, delay=2, disable=None))
         lock = {Path(f"{self.root}.lock"): "wait for it, end it, or add --name NAME"}

@@ -58,8 +58,6 @@ ONE_THREAD = {"OMP_NUM_THREADS": "1", "OPENBLAS_NUM_THREADS": "1", "JE_ARROW_MAL
 """Variables with which the libraries start no thread when they are loaded."""
 WORTH, WORTH_WITHOUT = 20, 2
 """So many jobs start on their own in the time in which the libraries are loaded, with and without those of NETWORKS."""
-SMALL_TABLES = "VIDMEM_SMALL_TABLES"
-"""Variable for a run whose tables are so small that Arrow's strings take longer than Python's."""
 READY = b"ready"
 LONGEST = 2**16
 """Most bytes of a request."""
@@ -301,8 +299,6 @@ if __name__ == "__main__":
     gc.freeze()
     gc.set_threshold(20_000)  # tables and figures are made of many small objects that stay
     gc.enable()
-    if os.environ.get(SMALL_TABLES):
-        sys.modules["pandas"].set_option("mode.string_storage", "python")
     from .._base.cache import library_hash  # not above: the process that schedules jobs does without NumPy
 
     library_hash()  # every job would hash the library again

@@ -110,6 +110,16 @@ def test_an_index_that_does_not_fit_is_named():
     assert len(empty) == 0
 
 
+def test_the_ids_of_the_clips_stay_unchanged():
+    """With Python's strings, pandas 3.1 lets two tables share one array. So no job may switch to them for speed."""
+    vectors = np.eye(2, dtype=np.float32)[[0, 0]]
+    with pd.option_context("mode.string_storage", "python"):
+        clips = clip_table(["a", "b"])
+        table = clusters_of(clips, build_index([vectors], 2), ["a", "b"], [vectors], 0.5)
+    assert table["cluster"].tolist() == ["a", "a"]
+    assert clips["clip_id"].tolist() == ["a", "b"]
+
+
 def test_windows_of_a_video_are_one_near_duplicate():
     """Two windows that look the same, and a third clip that looks like them."""
     names = ["s-a-00000000", "s-a-00000000-w2", "s-b-00000000"]

@@ -181,8 +181,9 @@ def _cluster_table(clips: pd.DataFrame, reasons: pd.Series, nodes: np.ndarray, g
     labels = graph.roots(np.arange(len(nodes)))
     place = pd.Index(nodes).get_indexer(clips["clip_id"].to_numpy(dtype=object))
     inside = place >= 0
-    table = pd.DataFrame({"clip_id": clips["clip_id"].to_numpy(), "cluster": clips["clip_id"].to_numpy(dtype=object)})
-    table.loc[inside, "cluster"] = nodes[labels[place[inside]]] if len(nodes) else []
+    names = np.array(clips["clip_id"], dtype=object)
+    names[inside] = nodes[labels[place[inside]]]
+    table = pd.DataFrame({"clip_id": clips["clip_id"].to_numpy(), "cluster": names})
     videos = pd.DataFrame({"label": labels, "video": [video_of(node) for node in nodes]}).drop_duplicates()
     sizes = np.bincount(videos["label"].to_numpy(dtype=np.int64), minlength=len(nodes))
     others = np.full(len(clips), np.nan)

@@ -7,9 +7,8 @@ import os
 import threading
 
 from ..._config.audit import MODEL_RULES
-from ..._config.sharding import sharding_of
 from ..run.context import Run
-from ..script_forks import SMALL_TABLES, ScriptForks, forks_pay
+from ..script_forks import ScriptForks, forks_pay
 from ..script_workers import Workers
 from ..slurm import watch_controller
 from ..snakemake_internals.directives import refusal
@@ -21,8 +20,6 @@ from ..snakemake_internals.patches.slurm_gpu_models import allow_gpu_models
 from ..snakemake_internals.patches.slurm_limits import wait_for_room
 from ..snakemake_internals.patches.slurm_status import follow_job_states
 
-FEW_ITEMS = 1000
-
 
 def fork_local_jobs(run: Run, interruptible: bool) -> Workers | None:
     """Run scripts as forks of a process that has the libraries loaded, if that saves time. Return their workers, or None."""
@@ -33,8 +30,7 @@ def fork_local_jobs(run: Run, interruptible: bool) -> Workers | None:
     draws = any(job.rule_name.startswith("show_") for job in due)
     if not forks_pay(len(due), networks) or not run.patches.is_on(fork_scripts):
         return None
-    is_small = all(sharding_of(run.config, name).size.items <= FEW_ITEMS for name in run.audit.read)
-    workers = Workers(ScriptForks.started(run.scripts, os.environ | {SMALL_TABLES: "1" * is_small}, networks, draws))
+    workers = Workers(ScriptForks.started(run.scripts, os.environ, networks, draws))
     atexit.register(workers.stop)
     run.patches.apply(fork_scripts, workers, interruptible)
     return workers
