@@ -226,7 +226,8 @@ def _note_lines(models: Sequence[Model], kinds: Sequence[str], verbose: bool) ->
 
 def _is_warning(note: Note, models: Sequence[Model]) -> bool:
     if note.kind == "no_motion_score":
-        return any(model["motion"]["answer"] == NO_EVIDENCE for model in models)
+        answers = [model["motion"]["answer"] for model in models]
+        return NO_EVIDENCE in answers or (len(models) == 1 and answers != [UNDEFINED])  # a table counts "moving samples"
     if note.kind in ("held_out_takes", "real_copies", "common_scenes"):
         return any(model["content"]["answer"] != REPLAYS for model in models)
     if note.kind == "regularization":
