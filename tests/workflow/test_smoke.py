@@ -42,7 +42,7 @@ FIGURES = ["fig1_gallery_text", "fig2_motion_panel", "fig3_image_panel", "fig4_g
 
 def test_it_ends_by_saying_where_the_results_are(smoke):
     _, printed = smoke
-    for place in ("tables/", "figures/", "clips/", "verdict.json", "report.zip"):
+    for place in ("paper/", "report.html"):
         assert f"results/smoke/{place}" in printed
 
 
@@ -194,10 +194,13 @@ def test_a_larger_batch_generates_nothing_again(smoke, run):
     assert "generate_clips" not in text
 
 
-def test_the_report_of_the_closing_message_is_one_archive(smoke, run):
-    (printed,) = re.findall(r"^  report   snakemake (.*)$", smoke[1], re.M)
-    run(smoke[0], *shlex.split(printed))
-    with zipfile.ZipFile(smoke[0] / "results/smoke/report.zip") as archive:
+def test_the_report_of_the_verbose_message_is_one_archive(finished, run):
+    text = run(finished, "--verbose", "--forcerun", "write_report", "--cores", "2", *SMOKE).text
+    for place in ("tables/", "figures/", "clips/", "verdict.json"):
+        assert re.search(rf"^  \w+ +results/smoke/{place}", text, re.M)
+    (printed,) = re.findall(r"^  report   snakemake (.*)$", text, re.M)
+    run(finished, *shlex.split(printed))
+    with zipfile.ZipFile(finished / "results/smoke/report.zip") as archive:
         names = archive.namelist()
         (page,) = (archive.read(name).decode() for name in names if name.endswith("report.html"))
     assert "results/smoke/tables/table2_memorization.csv" in page

@@ -77,7 +77,8 @@ def test_an_audit_without_samples_has_only_the_exhibits_of_invmm(project, run):
     (folder / "config.yaml").write_text(re.sub(r"^(models|mitigations):.*\n(?:[ #].*\n)+", "", text, flags=re.M))
     jobs = dict(planned_jobs(run(folder, *DRY, "--", "tables", "figures").text))
     names = re.findall(r"(\w+)\.(?:csv|png)", jobs["tables"]["input"] + jobs["figures"]["input"])
-    assert {(TABLES | FIGURES)[name].subject for name in names} == {"inversion"}
+    assert "invmm_detection" in names  # of the paper
+    assert {(TABLES | FIGURES)[name].subject for name in {*names} - {"invmm_detection"}} == {"inversion"}
 
 
 def test_the_jobs_behind_an_answer_come_before_all_others(project, run):

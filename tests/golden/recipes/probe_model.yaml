@@ -1,10 +1,12 @@
-recipe: c86612c92424
+recipe: 2
 outputs:
   inversion/stills/membership.parquet:
     copies: '[4, 1, 0]'
     image_id: '["videos-0-3534f413", "videos-1-2e36f501", "videos-3-d1b15f32"]'
     loss:
       float64 3: [2.25967, -2.23453, -2.3597, -2.18105]
+    magnitude:
+      float64 3: [39.3683, 40.8184, 37.2988, 39.9029]
     model: '["stills", "stills", "stills"]'
     secmi:
       float64 3: [6.98956e-06, -7.4411e-06, -7.17435e-06, -6.30243e-06]

@@ -69,11 +69,11 @@ def earlier_parameters(rule: str, stated: Mapping[str, Any]) -> Parameters | Non
     return told | {"code": CODE[rule]} if rule in CODE else told
 
 
-VALID_RECIPES = {"fit_detectors": (4, 3, 2)}
+VALID_RECIPES: dict[str, tuple[int | str, ...]] = {"fit_detectors": (4, 3, 2), "probe_model": (2, "c86612c92424")}
 """Rule -> its recipe of today, and then the recipes of later releases than c2f3d33 whose results still hold.
 
 A file of detectors keeps its default and its numbers, even if it lacks `joint` or takes the mean over frames throughout.
-Fitting it again would also repeat the mitigations.
+Fitting it again would also repeat the mitigations. An earlier probe of a model only lacks Wen's magnitude.
 """
 
 

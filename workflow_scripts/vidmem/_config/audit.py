@@ -57,7 +57,7 @@ RECIPES: dict[str, int | str] = {
     "compare_captions": 1,
     "compute_flow": "56e4856f34ba",
     "describe_frames": "ca7f0502a49a",
-    "probe_model": "c86612c92424",
+    "probe_model": 2,
     "read_generated": "5ade739e3313",
     "train_autoencoder": "dda711033e49",
     "read_videos": 1,
