@@ -7,6 +7,7 @@ from PIL import Image, ImageOps
 
 import vidmem
 from vidmem._extract.indexing import Describer
+from vidmem._report.summary import notes_of
 from vidmem._sources import table as sources
 
 N_SOURCES, N_MEMORIZED = 24, 6
@@ -60,7 +61,10 @@ def test_samples_of_a_known_source_are_memorized(scan, monkeypatch, large):
     assert content["memorized"]["test"]["n_real"] == N_SOURCES
     assert content["memorized"]["test"]["expected_by_chance"] == pytest.approx(8 * 2 / (N_SOURCES + 1))
     assert "fewer than 1 would be memorized by chance" in content["text"]
-    assert "The target of 1 % is out of reach: it needs 199 sources" in " ".join(str(result).split())
+    assert "The target of 1 % is out of reach: it needs 199 sources" in " ".join(
+        notes_of(result.verdict["models"]["generated"])
+    )
+    assert "target" not in str(result)
     assert content["held_out"]["high"] == pytest.approx(1.96**2 / (N_SOURCES + 1.96**2), abs=1e-3)
 
 

@@ -64,13 +64,14 @@ def test_the_content_target_needs_no_flow_and_gives_the_rows_of_the_audit(vidmem
     assert "late.mp4 0:03.0-0:05.0 matches one.mp4 0:12.5-0:14.5" in vidmem.content
 
 
-def test_coverage_stands_beside_every_answer(vidmem):
+def test_full_coverage_is_stated_in_the_report_only(vidmem):
     coverage, root = verdict_of(vidmem, "made")["coverage"], vidmem.folder / "results/made"
     assert [coverage[side] for side in ("training", "generated")] == [
         {"compared_s": length, "present_s": length, "lost_s": 0} for length in (21, 11)
     ]
     assert coverage["recall"]["found"] > 0
-    for text in (vidmem.content, vidmem.text, (root / "statement.md").read_text(), (root / "report.html").read_text()):
+    assert "Compared:" not in vidmem.content + vidmem.text
+    for text in ((root / "statement.md").read_text(), (root / "report.html").read_text()):
         assert "Compared: 21 of 21 s of the training videos and 11 of 11 s of the samples." in text
 
 
