@@ -11,7 +11,7 @@ import pytest
 
 from vidmem._models.generation.detector_records import DETECTORS
 from vidmem._report.exhibits.detection import detection_exhibit
-from vidmem._report.exhibits.inversion import _area_or_count
+from vidmem._report.exhibits.inversion import area_or_count
 from vidmem._report.exhibits.memorization import memorization_exhibit
 from vidmem._report.exhibits.table_files import ROWS, first_rows, save_exhibit, to_latex, to_markdown
 from vidmem._report.exhibits.table_layouts import printed
@@ -166,7 +166,7 @@ def test_an_auc_of_inversions_says_what_it_rests_on(held_out, cell):
     assert "fewer than 10 images, the cell counts" in note
     images = pd.DataFrame({"split": ["train"] * 50 + ["heldout"] * held_out, "loss": [2] * 40 + [0] * 10 + [1] * held_out})
     measured = pd.Series(row | {"auc": 0.8, "auc_low": 0.7, "auc_high": 0.9})
-    assert _area_or_count(measured, images.assign(model="m"), images["split"] == "train", "loss").startswith(cell)
+    assert area_or_count(measured, images.assign(model="m"), images["split"] == "train", "loss").startswith(cell)
 
 
 @pytest.mark.parametrize(("high", "has_interval"), [(0.3, True), (np.nan, False)])

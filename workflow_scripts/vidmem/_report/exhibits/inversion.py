@@ -63,9 +63,9 @@ def make(run: Run) -> None:
     detected = by_image(exact, evidence, PLANTED)
     make_experiments(run, exact, detected)
     separated = separation(exact, PLANTED, interval, seed)
-    cells = [_area_or_count(row, detected, detected["copies"] >= PLANTED, "invmm") for row in separated.itertuples()]
+    cells = [area_or_count(row, detected, detected["copies"] >= PLANTED, "invmm") for row in separated.itertuples()]
     run.save_table("invmm_separation", separated, separated.assign(cell=cells))
-    cells = [_area_or_count(row, detected, detected["copies"] == row.copies, row.method) for row in membership.itertuples()]
+    cells = [area_or_count(row, detected, detected["copies"] == row.copies, row.method) for row in membership.itertuples()]
     areas = membership.assign(cell=cells)
     run.save_table("invmm_membership", membership, side_by_side(areas, ["model", "copies"], "method"))
     run.save_table("invmm_chance", chance)
@@ -77,7 +77,7 @@ def make(run: Run) -> None:
     run.draw("fig_invmm_samples", lambda: inversion_samples(samples_of(run, scores)))
 
 
-def _area_or_count(row: Any, images: pd.DataFrame, is_positive: pd.Series, method: str) -> str:
+def area_or_count(row: Any, images: pd.DataFrame, is_positive: pd.Series, method: str) -> str:
     """The AUC of a row against the held-out images, or a count if a group is too small for one."""
     if not 0 < min(row.n_positive, row.n_negative) < FEW_IMAGES:
         return area(row.auc, row.auc_low, row.auc_high)
