@@ -72,7 +72,7 @@ models:
     guidance: 4.5
     batch: 8
 
-# float32, because the official loss weights the last noise level by 24,780 (DDPM) or 214 (docs/reference/methods).
+# Inversions run in float32, because the official loss multiplies the error at the last noise level by up to 24,780.
 inversions:
   # The authors inverted an EMA checkpoint of their own training; this is the published model of the same data.
   ddpm-cifar10: &pixels

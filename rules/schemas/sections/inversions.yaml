@@ -97,7 +97,9 @@ $defs:
             optional: {type: boolean, description: Whether the inversion goes without any groups if this list is absent.}
       images_each:
         expert: true
-        description: Images of each group, or without groups of each duplication count; 0 takes all.
+        description: >-
+          Images of each group, or without groups of each duplication count. 0 takes all, and is the default if required
+          lists state all groups.
         type: integer
         minimum: 0
         default: 3
@@ -110,7 +112,7 @@ $defs:
         default: 1
       study:
         expert: true
-        description: Factor and level of this inversion in invmm_factors.csv.
+        description: Factor and level of this inversion in invmm_factors.csv, or for the weight in invmm_weight.csv.
         type: object
         additionalProperties: false
         default: {}

@@ -36,6 +36,9 @@ def change(config, path, value):
     ("path", "value", "messages"),
     [
         ("models/reference-text/stps", 3, ["unexpected key 'stps'", "models.reference-text", "did you mean 'steps'"]),
+        ("inversions/text/plan", {"fixed_weight": 0, "delta": 1}, ["either fixed_weight or delta", "inversions.text.plan"]),
+        ("inversions/text/groups/normal", {"source": "traind"}, ["'traind'", "inversions.text.groups.normal.source"]),
+        ("inversions/text/groups/normal", {}, ["1 or more keys", "inversions.text.groups.normal"]),
         ("models/reference-text/steps", "20", ["type integer", "'20'", "models.reference-text.steps"]),
         ("models/reference-text/kind", "difusers", ["models.reference-text.kind", "did you mean 'diffusers'"]),
         ("models/reference-text/corpus", "webvid", ["'webvid'", "models.reference-text.corpus"]),
@@ -367,3 +370,19 @@ def test_a_likely_slip_in_the_size_of_a_corpus_is_explained(schema, source, esti
     model = {"kind": "files", "corpus": "web", "path": "samples"}
     with pytest.raises(VidmemError, match=message):
         complete_config({"run": "test", "corpora": {"web": corpus}, "models": {"mine": model}, "estimate": estimate}, schema)
+
+
+@pytest.mark.parametrize(
+    ("groups", "n_images"),
+    [
+        ("groups.csv", 0),
+        ({"confirmed": {"list": "a.txt"}, "normal": {"list": "b.txt"}}, 0),
+        ({"confirmed": {"list": "a.txt", "optional": True}}, 3),
+        ({"confirmed": {"list": "a.txt"}, "normal": {"split": "heldout"}}, 3),
+    ],
+)
+def test_listed_images_are_all_inverted_unless_a_number_is_stated(config, schema, groups, n_images):
+    given = change(config, "inversions/text/groups", groups)
+    assert complete_config(given, schema)["inversions"]["text"]["images_each"] == 10
+    del given["inversions"]["text"]["images_each"]
+    assert complete_config(given, schema)["inversions"]["text"]["images_each"] == n_images

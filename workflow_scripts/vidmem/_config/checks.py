@@ -240,6 +240,8 @@ def _check_inversion(name: str, inversion: Config) -> None:
         _check_class(inversion["plan"]["sampler"], diffusers_classes("Scheduler"), f"{where}.plan.sampler")
     if inversion["mode"] == "none" and "scales" in inversion["plan"] and not inversion.get("first_frame"):
         raise VidmemError("no guidance scales in mode none", inversion["plan"]["scales"], f"{where}.plan.scales")
+    if "fixed_weight" in inversion["plan"] and (adaptive := inversion["plan"].keys() & {"start", "delta", "stall"}):
+        raise VidmemError(f"either fixed_weight or {min(adaptive)}", "both", f"{where}.plan", "a fixed weight does not adapt")
 
 
 def _check_targets(where: str, inversion: Config, corpus: Config) -> None:
@@ -250,6 +252,11 @@ def _check_targets(where: str, inversion: Config, corpus: Config) -> None:
     if inversion["frames"] > corpus["frames"]:
         expected = f"at most the frames of the corpus {inversion['corpus']}: {corpus['frames']}"
         raise VidmemError(expected, inversion["frames"], f"{where}.frames")
+    if isinstance(groups := inversion.get("groups"), dict):
+        sources = [source["name"] for source in corpus["sources"]]
+        for name, group in groups.items():
+            if "source" in group and group["source"] not in sources:
+                raise VidmemError(f"a source of {sources}", repr(group["source"]), f"{where}.groups.{name}.source")
 
 
 def diffusers_classes(ending: str) -> list[str]:

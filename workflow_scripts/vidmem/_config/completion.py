@@ -76,6 +76,7 @@ def complete_config(
     settle_first_pass(completed, stated)
     _follow_families(completed, config, official_call)
     _follow_corpora(completed, config)
+    _follow_group_lists(completed, config)
     check_finite(completed, "")
     _place_checkpoints(completed, families)
     check_references(completed, schema, families)
@@ -170,6 +171,15 @@ def _follow_corpora(config: Config, given: Config) -> None:
                 where = f"config key models.{name}.{key}"
                 raise VidmemError(f"the {key} of its samples: sources of corpus {model['corpus']} differ", values, where)
             model[key] = deepcopy(values[0])
+
+
+def _follow_group_lists(config: Config, given: Config) -> None:
+    """Invert all images of groups that the user has listed, unless the configuration states a number."""
+    for name, inversion in config["inversions"].items():
+        if not (groups := inversion.get("groups")) or "images_each" in given["inversions"][name]:
+            continue
+        if isinstance(groups, str) or all("list" in group and not group.get("optional") for group in groups.values()):
+            inversion["images_each"] = 0
 
 
 def _place_checkpoints(config: Config, families: Mapping[str, str]) -> None:

@@ -94,6 +94,9 @@ def explain_violation(error: ValidationError) -> VidmemError:
         "exclusiveMinimum": lambda: f"a number > {error.validator_value}",
         "exclusiveMaximum": lambda: f"a number < {error.validator_value}",
         "pattern": lambda: f"text of the form {error.validator_value}",
+        "minProperties": lambda: f"{error.validator_value} or more keys",
+        "minItems": lambda: f"a list of {error.validator_value} or more",
+        "minLength": lambda: f"text of {error.validator_value} or more characters",
         "required": lambda: f"the key {error.message.split(' is ')[0]}",
     }
     expected = expectations.get(error.validator, lambda: error.message)()

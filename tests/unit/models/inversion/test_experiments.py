@@ -10,7 +10,7 @@ from vidmem._base.statistics import IntervalRule
 from vidmem._config.audit import inversion_keys
 from vidmem._models.inversion.experiments import ablation_table, by_image, detection_table
 from vidmem._models.inversion.groups import Groups
-from vidmem._models.inversion.outcome import choose_targets
+from vidmem._models.inversion.outcome import choose_targets, image_means
 from vidmem.errors import VidmemError
 
 FILES = ["data_batch_1-7", "data_batch_3-5", "test_batch-7", "cats/a.png"]
@@ -55,6 +55,7 @@ def test_mistakes_in_groups_are_errors(tmp_path):
     for stated, words in [
         ({"one": {"source": "own"}, "other": {"min_copies": 2}}, "one and other"),
         ({"one": {"source": "mistyped"}}, "none in 'one'"),
+        ({"one": {"source": "own"}, "nromal": {"split": "heldout"}}, "a group of negatives"),
         ({"one": {"list": str(tmp_path / "ids.txt")}}, "such as '8'"),
         ({"one": {"list": str(tmp_path / "absent.txt")}}, "absent.txt"),
     ]:
@@ -79,10 +80,16 @@ def scores_of(model, scores):
     )
 
 
-def test_detection_agrees_with_counting_pairs(stream):
+def test_a_single_score_or_none_has_no_lower_bound():
+    images = image_means(scores_of("m", [0.2, np.inf]).assign(mode="caption", descriptor="sscd-160"))
+    assert images["score_low"].isna().tolist() == [True, True]
+
+
+@pytest.mark.parametrize("negatives", ["normal", "held-out", "heldout"])
+def test_detection_agrees_with_counting_pairs(stream, negatives):
     is_confirmed = np.arange(230) < 30
     scores = scores_of("m", np.exp(stream.normal(size=230) - 2 * is_confirmed))
-    evidence = scores.assign(group=np.where(is_confirmed, "confirmed", "normal"), loss=stream.normal(size=230) + is_confirmed)
+    evidence = scores.assign(group=np.where(is_confirmed, "confirmed", negatives), loss=stream.normal(size=230) + is_confirmed)
     table = detection_table(by_image(scores, evidence[::-1], 16), IntervalRule(), 0).set_index("method")
     assert table.index.tolist() == ["invmm", "loss"]
     for method, values in {"invmm": -scores["score"].to_numpy(), "loss": evidence["loss"].to_numpy()}.items():

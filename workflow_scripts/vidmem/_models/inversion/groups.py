@@ -14,7 +14,7 @@ from ..._base.lists.list_files import read_list
 from ..._config.audit import absent_group_lists
 from ...errors import VidmemError
 
-NEGATIVE = ("normal", "held-out")
+NEGATIVE = ("normal", "held-out", "heldout")
 """Names of the groups that the others are compared with."""
 CIFAR_BATCH = 10_000
 IMAGE_COLUMN = "image|path|file|file_name|clip_id"
@@ -65,12 +65,14 @@ class Groups:
         return clips[clips["group"] != ""]
 
     def check_complete(self) -> None:
-        """Raise VidmemError if the items so far lack a listed image, or a whole group."""
+        """Raise VidmemError if the items so far lack a listed image, a whole group, or negatives to compare groups with."""
         if self._unmatched:
             got = f"{len(self._unmatched):,} that it lacks, such as {min(self._unmatched)!r}"
             raise VidmemError("images of the corpus", got, "the key groups", "name files as their folder or list does")
         if self._empty:
             raise VidmemError("images in every group", f"none in {min(self._empty)!r}", "the key groups")
+        if len(self.names) > 1 and {*self.names}.isdisjoint(NEGATIVE):
+            raise VidmemError("a group of negatives", ", ".join(self.names), "the key groups", "name it normal or held-out")
 
 
 def count_groups(inversion: Mapping[str, Any]) -> int:

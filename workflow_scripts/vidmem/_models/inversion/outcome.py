@@ -80,7 +80,7 @@ def image_means(scores: pd.DataFrame, level: float = 0.95) -> pd.DataFrame:
         found = group[group["status"] == "replicated"]["score"]
         value, low, high = mean_interval(found, level)
         # A divergence is never negative, but the interval of a mean of two seeds can reach below zero.
-        rows.append((*keys, len(group), len(found), value, np.fmax(low, 0.0), high, group["best_similarity"].max()))
+        rows.append((*keys, len(group), len(found), value, np.maximum(low, 0.0), high, group["best_similarity"].max()))
     return pd.DataFrame(rows, columns=[*KEYS, "n_seeds", "n_replicated", "score", "score_low", "score_high", "best_similarity"])
 
 

@@ -160,8 +160,6 @@ def plan_of(preset: str, mode: str, changes: dict, has_first_frame: bool = False
     """
     if FIXED_WEIGHT in changes:
         fixed = {"start": float(changes[FIXED_WEIGHT]), "delta": 0.0, "stall": -math.inf}  # it neither grows nor halves
-        if both := sorted(fixed.keys() & changes):
-            raise VidmemError(f"either {FIXED_WEIGHT} or {both[0]}", "both", "inversions.<name>.plan")
         changes = {key: value for key, value in changes.items() if key != FIXED_WEIGHT} | fixed
     plan = PRESETS[preset]
     rules: dict[str, Any] = {"weights": plan.weights, "acceptance": plan.acceptance}

@@ -67,7 +67,7 @@ def _detection_exhibit(run: Run, table: pd.DataFrame, note: str) -> Exhibit:
 def _detection_notes(run: Run, table: pd.DataFrame, compared: list[str]) -> Iterator[str]:
     inversions = run.settings["inversions"]
     if not compared:
-        yield "No inversion has a fixed prompt and the adaptive weight."
+        yield "No inversion has a fixed prompt and the adaptive weight. For a fixed prompt, set mode: caption."
     if len(table):
         yield f"The second group has the negatives. The AUC is printed from {FEW_IMAGES} images a group,"
         yield "and the true-positive rate (TPR) at 1 % false positives from 100 negatives."

@@ -87,7 +87,7 @@ _INVERSION = {"Inversion": "model", "SSCD preset": "descriptor"}
 _INVERTED: dict[str, str | tuple] = {**_INVERSION, "Image": (_name, "image_id"), **_COPIES}
 _INVMM = "InvMM: KL divergence from the prior in nats per dimension. It is low if memorized, and infinite if not replicated."
 _COUNTS = f"If a group has fewer than {FEW_IMAGES} images, the cell counts those that outscore every held-out one."
-_ONE_CLASS = "no training image or no held-out image was inverted"
+_ONE_CLASS = "no image with so many copies, or no held-out image, was inverted"
 
 LAYOUTS = {
     "copies": Layout(
