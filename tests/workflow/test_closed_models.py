@@ -75,7 +75,7 @@ def audit(project, run):
     for unused in ("train", "mitigations"):
         del config[unused]
     (folder / "tests/config/smoke.yaml").write_text(yaml.safe_dump(config | {"models": models}))
-    return folder, run(folder, "--cores", "2", *SMOKE).text
+    return folder, run(folder, "--verbose", "--cores", "2", *SMOKE).text
 
 
 def table(audit, name):

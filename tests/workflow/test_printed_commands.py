@@ -25,7 +25,7 @@ def test_a_command_carries_all_that_says_which_results_are_meant(project, run, t
 @pytest.mark.slow
 def test_the_report_is_of_the_configuration_of_the_run(finished, run):
     (finished / "results/smoke/tables/not_done.csv").unlink()
-    text = run(finished, "--cores", "2", *SMOKE, "--config", "seed=0").text
+    text = run(finished, "--verbose", "--cores", "2", *SMOKE, "--config", "seed=0").text
     (printed,) = re.findall(r"^  report   (snakemake .*)$", text, re.M)
     called = [*SMOKE, "--config", "seed=0", "--cores", "1", "--report", "results/smoke/report.zip"]
     assert shlex.split(printed)[1:] == called

@@ -110,7 +110,7 @@ def test_an_audit_that_compared_nothing_ends_with_an_error_after_all_that_could_
     (finished / "results/smoke/report.html").unlink()
     result = run(finished, "--cores", "2", *SMOKE, check=False)
     assert result.returncode == 1
-    assert "has nothing to compare. tiny-text: no training item could be read" in result.text
+    assert "has nothing to compare.\ntiny-text: no training item could be read" in result.text
     assert "Look at the pairs" not in result.text
     assert (finished / "results/smoke/report.html").exists()
     again = run(finished, "--cores", "2", *SMOKE, check=False)  # it must not end well because nothing is to be done
