@@ -72,6 +72,7 @@ def test_a_copy_of_cofs_gives_the_same_scores_thresholds_and_findings(folder, tw
     answers = [result.verdict["models"]["generated"]["motion"] for result in (copied, original)]
     assert [answer["definition"].pop("metric") for answer in answers] == ["twin", "cofs"]
     answers[0]["text"] += f" {AMONG_FEW}"  # our benchmark vouches for no plugin
+    answers[0]["recall"]["text"] += f" {AMONG_FEW}"
     assert answers[0] == answers[1]
 
 
