@@ -7,6 +7,7 @@ from collections import Counter
 
 import pandas as pd
 import pytest
+from snakemake.utils import available_cpu_count
 
 from long_videos import seconds, write
 from slurm_runs import PROFILE, Run, fill_in_profile
@@ -16,8 +17,11 @@ from workflow_helpers import SMOKE, changed, exhibits
 pytestmark = pytest.mark.slow
 
 GPU_RULES = ("generate_clips", "probe_guidance", "mitigate_clips")
-CLUSTER_THREADS = [f"{rule}={costs_of(rule).threads[0]}" for rule in (*GPU_RULES, "search_content", "search_motion")]
-"""For the local run. With other threads, sums round differently."""
+CLUSTER_THREADS = [
+    f"{rule}={min(costs_of(rule).threads[0], available_cpu_count())}"
+    for rule in (*GPU_RULES, "search_content", "search_motion")
+]
+"""For the local run, because other threads round differently. The node claims eight cores, but a job uses only real ones."""
 SHARDED = (*SMOKE, "--config", "shards=4", "sample_shards=1")
 SUBMIT_LIMIT = 3
 UNEQUAL_SHARDS = """
