@@ -46,8 +46,9 @@ def test_it_keeps_its_answers_and_the_gate_compares_with_its_verdict(folder, run
     pd.testing.assert_frame_equal(after.matches[kept], before.matches[kept], atol=0.01)
     seconds = ["generated_s", "training_s", "duration_s", "speed"]
     pd.testing.assert_frame_equal(after.copies[seconds], before.copies[seconds], atol=0.13)
-    for kind in ("content", "motion"):
-        assert len({one.verdict["models"]["samples"][kind]["answer"] for one in (before, after)}) == 1
+    # The changelog tells the one correction: the motion of verified copies is no longer called chance.
+    for kind, answers in {"content": ["replays", "replays"], "motion": ["inconclusive", "replays"]}.items():
+        assert [one.verdict["models"]["samples"][kind]["answer"] for one in (before, after)] == answers
     run(folder, *call(folder, "gate", "released.json", *FOLDERS[FOLDERS.index("--cores") :]), check=False)
     rows = pd.read_csv(before.path / "gate.csv").set_index(["kind", "rule"])
     assert rows.loc[[("content", "against"), ("motion", "against")], ["before", "now"]].eq(0.75).all(axis=None)

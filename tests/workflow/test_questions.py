@@ -106,6 +106,7 @@ def test_an_audit_that_compared_nothing_ends_with_an_error_after_all_that_could_
     verdict = json.loads(path.read_text())
     for model in verdict["models"].values():
         model["training"]["n_compared"] = 0
+        model["content"]["worst"] = []
     path.write_text(json.dumps(verdict))
     (finished / "results/smoke/report.html").unlink()
     result = run(finished, "--cores", "2", *SMOKE, check=False)
