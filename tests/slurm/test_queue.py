@@ -81,11 +81,15 @@ def start_many(cluster, root, folder, count, *options):
     return Run(cluster, folder, *options, "--config", f"count={count}", PYTHONPATH=str(root / "workflow_scripts"))
 
 
-@pytest.mark.parametrize(("count", "limit", "options"), [(300, -1, ()), (100, -1, ("--jobs", "40")), (200, 100, ())])
+@pytest.mark.parametrize(("count", "limit", "options"), [(300, -1, ()), (100, -1, ("--jobs", "40")), (200, 80, ())])
 def test_all_ready_jobs_of_a_rule_end(cluster, root, tmp_path, count, limit, options):
     """More than Snakemake hands over in a second, than fit into one array, than may run at once, or than the QOS takes."""
+    (tmp_path / "pause").touch()  # jobs that end as fast as they are submitted would never fill the queue
     with cluster.submit_limit(limit):
         run = start_many(cluster, root, tmp_path, count, *options)
+        if limit > 0:
+            wait_for(lambda: "QOSMaxSubmitJobPerUserLimit" in run.text(), "a full queue", 180)
+        (tmp_path / "pause").unlink()
         assert run.wait() == 0, run.text()[-6000:]
     jobs = run.jobs()
     assert [job["state"] for job in jobs] == ["COMPLETED"] * count
