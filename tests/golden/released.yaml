@@ -1,19 +1,20 @@
 # What the releases could be asked for: their rules, and the files of the smoke audit below results/smoke.
 rules: >-
-  all calibrate calibrate_videos certify_duplicates certify_index choose_excerpts choose_negatives cluster_corpus
+  all calibrate calibrate_videos certify_duplicates certify_index choose_excerpts choose_negatives choose_pairs cluster_corpus
   collect_captions collection compare_captions compute_flow content convert_model curate_prompts decide describe_frames
   describe_regions duplicates estimate explain_figure fetch fetch_corpus fetch_model fetch_weights figures fill_index find
   find_sources fit_background fit_detectors flow_videos gate gather_motion generate_clips hidden inversion invert_images
-  judge_detectors link_clips list_negatives list_prompts list_shards literature make_controls measure_flow merge_index
-  merge_motion mitigate_clips part plot_calibration plot_detection plot_galleries plot_inversion plot_motion_panel plot_regions
-  plot_scores pool_clips preflight probe_guidance probe_model read_corpus read_features read_generated read_samples
-  read_training_frames read_videos run_checks sample_clips save_clips scan_motion score_clips search_content search_controls
-  search_duplicates search_motion search_negatives search_real_motion search_regions search_videos sharpen_regions
-  show_calibration show_corpus show_detection show_inversion show_labels show_literature show_matches show_memorization
-  show_mitigation show_prompts show_regions show_validation split tables tabulate_calibration tabulate_corpus tabulate_detection
-  tabulate_inversion tabulate_memorization tabulate_mitigation tabulate_omissions tabulate_prompts tabulate_regions
-  tabulate_validation train_autoencoder train_index train_model train_reference trial validate_labels validate_metrics
-  verify_matches write_content write_duplicates write_report write_thresholds write_verdict
+  judge_detectors link_clips list_negatives list_paired_videos list_prompts list_shards literature make_controls measure_flow
+  merge_index merge_motion mitigate_clips paper part plot_calibration plot_detection plot_galleries plot_inversion
+  plot_motion_panel plot_regions plot_scores pool_clips preflight probe_guidance probe_model read_corpus read_features
+  read_generated read_samples read_training_frames read_videos run_checks sample_clips save_clips scan_motion score_clips
+  search_content search_controls search_duplicates search_motion search_negatives search_real_motion search_regions
+  search_videos sharpen_regions show_calibration show_corpus show_detection show_inversion show_labels show_literature
+  show_matches show_memorization show_mitigation show_paper show_prompts show_regions show_validation split tables
+  tabulate_calibration tabulate_corpus tabulate_detection tabulate_inversion tabulate_memorization tabulate_mitigation
+  tabulate_omissions tabulate_prompts tabulate_regions tabulate_validation train_autoencoder train_index train_model
+  train_reference trial validate_labels validate_metrics verify_matches write_content write_duplicates write_report
+  write_thresholds write_verdict
 files: >-
   background/tiny.parquet clips/tiny-text-1.mp4 clips/tiny-text-2.mp4 clips/tiny-text-3.mp4 clips/tiny-text-4.mp4
   clips/tiny-text.csv clips/tiny-unconditional-1.mp4 clips/tiny-unconditional-2.mp4 clips/tiny-unconditional-3.mp4
@@ -176,3 +177,18 @@ commands:
   - vidmem part configs/paper-video-part.yaml
   - vidmem preflight configs/paper-video.yaml --workflow-profile profiles/slurm
   - vidmem tables config.yaml
+  # Further commands and options in the documentation of 6e8024d6.
+  - vidmem audit --training clips/ --generated samples/ --dry-run
+  - "vidmem audit --training clips/ --generated samples/ --config 'controls={clips: 20, twins: 20, camera: 45}' -- paper"
+  - vidmem audit --training clips/ --generated samples/ --json --fail-on-memorized --fail-on-inconclusive
+  - vidmem audit --training train.npy --generated samples.npy --axes THWC
+  - vidmem audit --training train.npy --generated samples.npy --held-out test.npy --training-axes THWC --generated-axes THWC --held-out-axes THWC
+  - vidmem config.yaml -- paper
+  - vidmem configs/paper-image.yaml --resources gpu=1 -- inversion
+  - vidmem configs/paper-video-captions.yaml --resources gpu=1
+  - vidmem configs/paper-video.yaml --workflow-profile profiles/slurm -- paper
+  - vidmem fetch configs/paper-video-captions.yaml
+  - vidmem gate old.json new.json
+  - vidmem part configs/paper-video-captions.yaml
+  - vidmem preflight configs/paper-image.yaml
+  - vidmem preflight configs/paper-video-captions.yaml

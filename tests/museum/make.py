@@ -17,6 +17,7 @@ Each kind is a folder beside this file. Without a kind, all are made.
     literature  `vidmem audit` and `vidmem literature` of small square images, which are read as windows
     arrays      `vidmem audit` of two files of arrays, whose training rows have three versions of one photograph
     parts       the small paper-video-part.yaml: half of a tiny WebVid with dead links, and curated prompts
+    pairs       the small paper-video-captions.yaml: videos of repeated captions, motion only in pairs, and the paper's tables
 
 An exhibit has all that then lies in a user's folder, but for fetched weights, figures and pages, which take many bytes.
 It must hold no path of the machine that made it.
@@ -55,6 +56,7 @@ UNFINISHED = {
 }
 """Target -> files that its job keeps for a job that goes on after a kill, and the number of them at which it is killed."""
 LEFT_OUT = {"logs", "figures", "report.html", "duplicates.html", "invmm.html"}
+PAPER_FIGURES = ("paper/*.png", "paper/*.svg")
 QUICK = ("--cores", "2", "--config", "descriptors={preset: sscd-distilled-160}")
 FOLDERS = ("audit", "--training", "clips", "--generated", "samples", *QUICK,
            "controls={clips: 1, twins: 0, camera: 0, scenes: 0}")  # fmt: skip
@@ -162,6 +164,10 @@ def machine_paths(exhibit: Path) -> set[str]:
     return set(re.findall(rf"/(?<![A-Za-z_.-]/)(?:{'|'.join(map(re.escape, tops))})/[\w./-]{{3,}}", content, re.ASCII))
 
 
+def is_left_out(path: Path) -> bool:
+    return bool(LEFT_OUT & set(path.parts)) or any(map(path.match, PAPER_FIGURES))
+
+
 def pack(folder: Path, parts: Iterable[str], exhibit: Path, since: float = 0) -> None:
     """Pack the files of a run that were written after a time, in seconds since 1970.
 
@@ -169,7 +175,7 @@ def pack(folder: Path, parts: Iterable[str], exhibit: Path, since: float = 0) ->
     """
     files = sorted({path for part in parts for path in folder.glob(part) if path.is_file() and path.stat().st_mtime > since})
     with tarfile.open(exhibit, "w:xz", preset=9) as archive:
-        for path in (path for path in files if not LEFT_OUT & set(path.relative_to(folder).parts)):
+        for path in (path for path in files if not is_left_out(path.relative_to(folder))):
             member, moment = archive.gettarinfo(path, path.relative_to(folder)), path.lstat().st_mtime_ns
             member.pax_headers["mtime"] = f"{moment // 10**9}.{moment % 10**9:09d}"
             with path.open("rb") as content:
@@ -310,18 +316,23 @@ def make_arrays(checkout: Path, folder: Path, exhibit: Path) -> None:
     pack(folder, ("data.npz", "samples.npy", *FOLDERS_PACKED), exhibit)
 
 
-def make_parts(checkout: Path, folder: Path, exhibit: Path) -> None:
-    """Every fourth training video of the part is missing. The others rotate, because the paper's filter rejects pans."""
+def small_config(checkout: Path, folder: Path, name: str) -> dict:
+    """Copy a checkout to a folder. Return one of its small configurations of the video paper, with the data in museum/."""
     shutil.copytree(checkout, folder, ignore=shutil.ignore_patterns(".snakemake", "museum"))
-    text = (folder / "tests/config/paper-video-part.yaml").read_text()
+    text = (folder / "tests/config" / name).read_text()
     config = yaml.safe_load(text.replace("../../data/", "museum/").replace("../../", ""))
-    config |= {"run": "museum", "preset": "paper-video", "answer": {"missing": 0.5}}
-    for source in config["corpora"]["webvid"]["sources"]:
-        source["fraction"] = 0.5
+    return config | {"run": "museum", "preset": "paper-video", "answer": {"missing": 0.5}}
+
+
+def audit_webvid(folder: Path, config: dict, captions: list[str]) -> None:
+    """Audit a part of a tiny WebVid with 20 captions, of which the last four are held out.
+
+    Every fourth training video of the part is missing. The others rotate, because the paper's filter rejects pans.
+    """
     (folder / "museum.yaml").write_text(yaml.safe_dump(config, sort_keys=False))
     laion(folder / "museum")
     for split, numbers in (("train", range(16)), ("val", range(16, 20))):
-        rows = [{"videoid": one, "page_dir": "0001", "name": f"{CAPTIONS[one % len(CAPTIONS)]} {one}"} for one in numbers]
+        rows = [{"videoid": one, "page_dir": "0001", "name": captions[one]} for one in numbers]
         write_rows(folder / f"museum/webvid/data/{split}/partitions/0000.csv", rows)
     subprocess.run([*SNAKEMAKE, "--", "part"], cwd=folder, check=True)
     photographs = iter(("astronaut", "coffee", "chelsea", "rocket", "camera", "coins", "page"))
@@ -334,6 +345,22 @@ def make_parts(checkout: Path, folder: Path, exhibit: Path) -> None:
                 frames = [image.rotate(2 * step * (-1) ** place).crop((16, 16, 80, 80)) for step in range(14)]
             write(folder / row["path"], np.stack(frames))
     subprocess.run(SNAKEMAKE, cwd=folder, check=True)
+
+
+def make_parts(checkout: Path, folder: Path, exhibit: Path) -> None:
+    config = small_config(checkout, folder, "paper-video-part.yaml")
+    for source in config["corpora"]["webvid"]["sources"]:
+        source["fraction"] = 0.5
+    audit_webvid(folder, config, [f"{CAPTIONS[one % len(CAPTIONS)]} {one}" for one in range(20)])
+    pack(folder, PACKED, exhibit)
+
+
+def make_pairs(checkout: Path, folder: Path, exhibit: Path) -> None:
+    """Three captions are repeated, and the part has two videos of each."""
+    config = small_config(checkout, folder, "paper-video-captions.yaml")
+    training, held_out = config["corpora"]["webvid"]["sources"]
+    training["repeated_captions"]["captions"], held_out["fraction"] = 3, 0.5
+    audit_webvid(folder, config, [CAPTIONS[one % 3] if one < 10 else f"clip {one}" for one in range(20)])
     pack(folder, PACKED, exhibit)
 
 
@@ -351,6 +378,7 @@ MAKERS = {
     "literature": make_literature,
     "arrays": make_arrays,
     "parts": make_parts,
+    "pairs": make_pairs,
 }
 
 if __name__ == "__main__":

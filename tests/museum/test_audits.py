@@ -44,7 +44,7 @@ def long_jobs(jobs: set[tuple[str, str]]) -> set[tuple[str, str]]:
     return {(rule, output) for rule, output in jobs if rule in LONG and "/controls-" not in output}
 
 
-@pytest.mark.parametrize("release", slow_except(EXHIBITS, "c2f3d33", "b8fa1d5", "22ea0ed", "fb8af33a"))
+@pytest.mark.parametrize("release", slow_except(EXHIBITS, "c2f3d33", "b8fa1d5", "22ea0ed", "6e8024d6"))
 def test_a_finished_audit_is_taken_over(release, project, run):
     folder = opened(release, project())
     jobs = planned(run, folder)
@@ -149,7 +149,7 @@ def test_what_is_out_of_date_stays_so_if_it_is_not_asked_for(project, run):
     assert ("write_thresholds", "results/museum/thresholds.json") in before & planned(run, folder)
 
 
-@pytest.mark.parametrize("release", slow_except(EXHIBITS, "c2f3d33", "fb8af33a"))
+@pytest.mark.parametrize("release", slow_except(EXHIBITS, "c2f3d33", "6e8024d6"))
 def test_another_setting_makes_again_what_depends_on_it(release, project, run):
     folder = opened(release, project())
     shutil.rmtree(folder / ".snakemake")

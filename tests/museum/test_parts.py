@@ -19,6 +19,7 @@ def folder(request, project):
     return folder
 
 
+@pytest.mark.slow
 def test_it_opens_and_no_long_job_runs_again(folder, run):
     model = vidmem.load_results(folder / "results/museum").verdict["models"]["modelscope"]
     assert model["coverage"]["part"]["share"] == model["training"]["n_compared"] / 16

@@ -31,7 +31,7 @@ if TYPE_CHECKING:
     from ._detection.guard import Guard, GuardedOutput
     from ._detection.watch import Look, Watch
 
-__version__ = "0.7.0"
+__version__ = "0.8.0"
 __all__ = [
     "AdjustmentPlan",
     "Comparison",

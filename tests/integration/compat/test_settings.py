@@ -45,6 +45,7 @@ def changed(given, now, path=()):
     """Paths of the values that a configuration states and that are others, or gone, in the completed one."""
     if isinstance(given, dict) and isinstance(now, dict):
         now = now | {"static_area": now["static"]} if "static" in now else now  # a completed one has the name that jobs state
+        now = {"per_frame": False} | now if "static" in now else now  # and states this key of the filter only if it is true
         return [found for key, value in given.items() for found in changed(value, now.get(key, "gone"), (*path, key))]
     if isinstance(given, list) and isinstance(now, list) and len(given) == len(now):
         return [found for place, value in enumerate(given) for found in changed(value, now[place], (*path, place))]

@@ -23,13 +23,14 @@ from vidmem._report.exhibits.table_files import to_latex
 from vidmem._report.gate.comparison import compare_verdicts
 from vidmem._report.gate.rows import COLUMNS, gate_text
 from vidmem._report.verdict_file import read_verdict
+from vidmem._search.pairing import MATCHED, MISMATCHED, partners_of
 
 FIRST, SECOND, THIRD, FOURTH = "c2f3d33", "653d54d", "b8fa1d5", "17c07a6"
-FIFTH, SIXTH, SEVENTH, EIGHTH = "22ea0ed", "4ce4cb46", "7ca08d91", "fb8af33a"
+FIFTH, SIXTH, SEVENTH, EIGHTH, NINTH = "22ea0ed", "4ce4cb46", "7ca08d91", "fb8af33a", "6e8024d6"
 MATCHES, SCORES = "matches/generated-text/0.motion.parquet", "scores/generated-text.parquet"
 
 
-@pytest.fixture(params=[FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH])
+@pytest.fixture(params=[FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH, NINTH])
 def files(root, request):
     """Files that a released state wrote: all made the same audit."""
     return root / "tests/museum/files" / request.param
@@ -87,13 +88,15 @@ def test_settings_that_both_versions_had_must_agree(verdicts):
 def test_detectors_are_opened(files):
     found = load_detector(files / "detection/text.json")
     first = files.name == FIRST
-    assert found.quantity == {FIRST: "content", SIXTH: "joint", SEVENTH: "joint", EIGHTH: "joint"}.get(files.name, "stability")
+    assert found.quantity == ("content" if first else "stability" if files.name in (SECOND, THIRD, FOURTH, FIFTH) else "joint")
     assert found.draws == 1
     assert found.made_for["times"][0] == 999.0
     assert len(found.made_for["times"]) == (1 if first else 2)
     assert "time" not in found.made_for
     assert len(load_detector(files / "detection/text.json", "motion").negatives) == 7
-    assert load_detector(files / "detection/text.json", "content").over_frames == "mean"
+    content = load_detector(files / "detection/text.json", "content")
+    assert content.over_frames == ("max" if files.name == NINTH else "mean")
+    assert (content.mean_negatives is not None) == (files.name == NINTH)
 
 
 def test_a_detector_made_by_hand_may_state_one_time():
@@ -105,6 +108,12 @@ def test_tables_have_the_names_of_today(files):
     assert {"ofs_k", "ofs_k_unfiltered"} <= set(matches["metric"])
     assert {"view", "query_box", "reference_box"} <= set(matches) & set(scores)
     assert list(store.load_table(files / MATCHES, ["metric", "view"])) == ["metric", "view"]
+
+
+def test_pairs_are_opened(root):
+    pairs = store.load_table(root / f"tests/museum/files/{NINTH}/pairs/generated-text.parquet")
+    assert set(pairs["pair"]) == {MATCHED, MISMATCHED}
+    assert partners_of(pairs)
 
 
 def test_thresholds_are_opened(root, tmp_path):
