@@ -4,13 +4,16 @@ from itertools import combinations
 
 import pytest
 
+import takes
 import vidmem
 from image_pairs import judged
 from narrow_domains import digit, icon, planted, portrait, shoe
 from reposted import lettered
+from sweeps import slow_except
 from vidmem._verify.layout import LayoutMatcher
 
 N_UNSEEN = 8
+N_TAKES = 5
 
 
 @pytest.fixture(scope="module")
@@ -49,3 +52,21 @@ def test_an_innocent_model_passes_and_planted_copies_decide(weights, tmp_path, d
     assert copying.verdict["models"]["generated"]["content"]["rule"] == "verified_copies"
     found = dict(zip(copying.copies["generated_file"], copying.copies["training_file"]))
     assert found == {f"copy{seed}.npy": f"item{seed}.npy" for seed in range(n_planted)}
+
+
+@pytest.mark.parametrize("draw", slow_except([takes.sentence, takes.repetition], takes.sentence))
+def test_other_takes_of_one_scene_pass_and_their_copies_decide(weights, tmp_path, draw):
+    for seed in range(N_TAKES):
+        takes.write(tmp_path / f"training/take{seed}.mp4", draw(seed))
+    unseen = [takes.write(tmp_path / f"unseen{seed}.mp4", draw(N_TAKES + seed)[6:54:3], 8) for seed in range(3)]
+    copies = [takes.write(tmp_path / f"copy{seed}.mp4", draw(seed)[4:52:3], 8, crf=26) for seed in range(2)]
+    settings = {"descriptors": "sscd-distilled-160", "weights": weights / "sscd_distilled", "cache": tmp_path / "cache"}
+    innocent, copying = (
+        vidmem.scan(tmp_path / "training", samples, progress=False, **settings) for samples in (unseen, unseen + copies)
+    )
+    model = innocent.verdict["models"]["generated"]
+    assert (len(innocent.copies), model["training_sources"]["n"]) == (0, N_TAKES)
+    assert model["content"]["answer"] in ("no evidence", "inconclusive")
+    assert copying.verdict["models"]["generated"]["content"]["rule"] == "verified_copies"
+    found = dict(zip(copying.copies["generated_file"], copying.copies["training_file"]))
+    assert found == {f"copy{seed}.mp4": f"take{seed}.mp4" for seed in range(2)}

@@ -6,13 +6,14 @@ import pytest
 from scipy.ndimage import gaussian_filter, uniform_filter
 
 from vidmem._align.in_time import PATH_SPEEDS
+from vidmem._align.movement import WHOLE_SEGMENT_WEIGHT
 from vidmem._extract.clip_features import ClipFeatures
 from vidmem._metrics.cofs import COFS, THRESHOLD, camera_evidence, cofs_by_rule
 from vidmem._metrics.motion_rule import MotionRule
 from vidmem._search.exact_motion import MotionBlock, MotionMatch
 from vidmem._search.motion_rivals import above_rivals
 from vidmem._search.references import OpenReferences
-from vidmem._verify.changes import DAMPED_LEVELS, MISSING_OVERLAP_COST, OTHER_SPEED_COST, WHOLE_SEGMENT_WEIGHT, shared_change
+from vidmem._verify.changes import DAMPED_LEVELS, MISSING_OVERLAP_COST, OTHER_SPEED_COST, shared_change
 
 
 def slow_change(sample, source, correlations, fps=8):

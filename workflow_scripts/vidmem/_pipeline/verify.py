@@ -19,7 +19,7 @@ from .._base.seeding import seed_of
 from .._base.store import stacked
 from .._calibrate.rival_sources import with_known_scores
 from .._datasets.recent_frames import holding_frames
-from .._duplicates.compare.fast_motion import has_frames_of_source
+from .._duplicates.compare.frame_by_frame import second_look
 from .._extract.indexing import Describer
 from .._metrics.registry import GSSCD
 from .._search.full_content import below, best_at_full_size
@@ -228,4 +228,4 @@ def _verifier_for(batch: Sequence[Query], matches: Matches, layouts: LayoutMatch
     footage = Footage(matches.queries.footage, matches.corpus.footage, segments)
     footage.prefetch([match for query in batch for match in query.matches[:COMPARED_ITEMS] if query.is_worth_testing(match)])
     network = matches.queries.features["content"].provenance
-    return CachedVerifier(footage, matches.corpus.references["content"], layouts, network, second_look=has_frames_of_source)
+    return CachedVerifier(footage, matches.corpus.references["content"], layouts, network, second_look=second_look)

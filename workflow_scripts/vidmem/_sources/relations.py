@@ -18,6 +18,7 @@ from .._align.keypoints import MIN_INLIERS
 from .._align.mismatch import mismatch_of
 from .._datasets.recording import Recording
 from .._duplicates.compare.edits import edits_of
+from .._duplicates.compare.frame_by_frame import frames_in_files
 from .._duplicates.compare.same_frames import same_frames
 from .._duplicates.compare.second_look import at_keyframes, keyframe_scores
 from .._duplicates.compare.shared_footage import (
@@ -121,7 +122,7 @@ def _place_in_frame(view: View) -> Place:
 
 
 def _span_by_frames(one: Features, other: Features) -> Span | None:
-    """All seconds in which two videos run, if they change alike, and are one picture at several moments.
+    """All seconds in which two videos run, if they have the same frames where they move, and are one picture at several moments.
 
     This finds the cuts that did not align, because they are also cropped, have bold lettering, or lie within a mock-up.
     """
@@ -133,6 +134,8 @@ def _span_by_frames(one: Features, other: Features) -> Span | None:
     )
     if not (pair.overlay.is_broad and pair.change and pair.change.score >= MIN_CHANGE_EVIDENCE):
         return None  # this spares most other takes the decoding of all their frames
+    if not frames_in_files(pair).is_same:
+        return None
     (frame,) = at_keyframes(one, other, [(row, column)])
     ahead_s = frame.seconds[1] - frame.seconds[0]
     start_s, end_s = max(0.0, -ahead_s), min(mine.frames / mine.fps, theirs.frames / theirs.fps - ahead_s)

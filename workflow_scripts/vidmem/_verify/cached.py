@@ -32,10 +32,7 @@ class CachedVerifier(Verifier):
         count_entry = self._entry(match, "rivals")
 
         def finding_entry(count: int) -> Entry:
-            keys = [
-                (self._key(self.footage.source_position(rival)), rival["score"], rival.get("is_version"))
-                for rival in ranked[:count]
-            ]
+            keys = [self._rival_key(match, rival) for rival in ranked[:count]]
             return self._entry(match, self.network, match["score"], count, keys)
 
         count = count_entry.load()
@@ -66,6 +63,11 @@ class CachedVerifier(Verifier):
         sample = self._key(self.footage.sample_position(match))
         source = self._key(self.footage.source_position(match))
         return Entry(sample, source, *question)
+
+    def _rival_key(self, match: Match, rival: Match) -> tuple:
+        frames = rival["query_frame"], match["query_frame"]
+        samples = [self._key(self.footage.sample_position(rival | {"query_frame": frame})) for frame in frames]
+        return self._key(self.footage.source_position(rival)), samples, rival["score"], rival.get("is_version")
 
     def _key(self, position: Position) -> Callable[[], tuple]:
         """All that determines a moment. It is a function, so that Entry can check that the file has not changed."""

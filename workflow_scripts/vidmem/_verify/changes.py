@@ -13,25 +13,16 @@ import numpy as np
 
 from .._align.images import NEIGHBOURHOOD_SIDE, local_mean
 from .._align.in_time import PATH_SPEEDS, lines_at_speed
+from .._align.movement import LAG_S, MIN_LAGS_PER_VIDEO, SEGMENT_S, WHOLE_SEGMENT_WEIGHT
 
-SEGMENT_S = 2.0
-"""Seconds of both videos over which changes are compared. Two performances of one gesture agree only for a moment."""
-LAG_S = 0.25
-"""Seconds between the two frames of a change."""
-MIN_LAGS_PER_VIDEO = 3
-"""The lag is shortened until it fits so many times into both videos, so that a short video still has changes to compare."""
 HALF_GRID_NEIGHBOURHOOD = math.ceil(NEIGHBOURHOOD_SIDE / 2)
 """Side of a neighbourhood in videos, which are compared at every other pixel of the grid."""
 DAMPED_LEVELS = 8.0
 """Changes of more grey levels than this all weigh about the same. Otherwise one limb of high contrast would decide."""
-WHOLE_SEGMENT_WEIGHT = 0.02
-"""Weight with which the whole segment is added to each half. A half in which nothing happens then scores as the whole."""
 OTHER_SPEED_COST = 0.15
 """Subtracted from the score at a speed other than 1, and again backwards. Each is another chance for a different take."""
 MISSING_OVERLAP_COST = 1.5
 """Subtracted in proportion to the part of a segment that lies outside a video. Such offsets are further chances, too."""
-CONCLUSIVE_CHANGE_SCORE = 0.6
-"""Score from which no further speed is tried."""
 
 
 class Change(NamedTuple):
@@ -108,7 +99,7 @@ def shared_change(sample: np.ndarray, source: np.ndarray, correlations: np.ndarr
         if scores[index] > best.score:
             rows = segments.first[index] + np.arange(2 * segments.half[index])
             best = Change(float(scores[index]), rows, segments.columns[segments.line[index], rows], ceiling)
-        if best.score >= CONCLUSIVE_CHANGE_SCORE:
+        if best.score >= 1 - OTHER_SPEED_COST:  # no other speed can score more
             break
     return best
 

@@ -7,21 +7,25 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Iterable
+from functools import cache
 from typing import NamedTuple
 
 from .._align.keypoints import MIN_INLIERS
-from .agreement import MIN_REDRAWN_SCORE, agreement_of
+from .._align.mismatch import MAX_CLOSE_MISMATCH
+from .._align.movement import FrameMatch
+from .agreement import Agreement, agreement_of
 from .layout import LayoutMatcher
+from .next_take import compare_with_takes, has_same_frames
 from .pairs import Pair
 from .pose import shares_only_pose
-from .rivals import Rival, compare_with_rivals, count_template_items
+from .rivals import Rival, RivalComparison, compare_with_rivals, count_template_items
 
-SecondLook = Callable[[Pair, float], bool]
-"""Whether two videos with some GSSCD have the very same frames in their files, although their sampled frames disagree."""
+FrameComparer = Callable[[Pair, float], FrameMatch]
+"""Compares two videos with some GSSCD by all frames of their files, unless their sampled frames rule a copy out."""
 
 
 class Finding(NamedTuple):
-    """What the pixels say of a pair. All fields but `close_take` are columns of the verifier's table.
+    """What the pixels say of a pair. All fields but `close_take` and `moves` are columns of the verifier's table.
 
     Attributes:
         verified: whether the sample is a copy of the source.
@@ -30,7 +34,8 @@ class Finding(NamedTuple):
         scene: whether the pair shows the same scene, and is no copy.
         contested: whether the pair agrees, and fails only because a rival explains the sample nearly as well.
         close_take: the id of that rival, if it is one training item.
-        mismatch: for a copy, Pair.mismatch.
+        mismatch: how loose a copy is; see Pair.mismatch.
+        moves: whether the pair is two moving videos of one scene.
     """
 
     verified: bool
@@ -40,6 +45,7 @@ class Finding(NamedTuple):
     contested: bool = False
     close_take: str = ""
     mismatch: float = math.nan
+    moves: bool = False
 
 
 def judge_pair(
@@ -48,7 +54,7 @@ def judge_pair(
     rivals: Iterable[Rival],
     other_moments: Iterable[Rival],
     layouts: LayoutMatcher | None,
-    second_look: SecondLook | None = None,
+    second_look: FrameComparer | None = None,
 ) -> Finding:
     """A sample is a copy if it agrees with its source in more than a pose, and no other take explains it nearly as well.
 
@@ -61,21 +67,36 @@ def judge_pair(
         other_moments: other frames of the source video that resemble the matching one.
         layouts: None if the network has no suitable feature map. Pixels alone then decide.
     """
-    if not _is_common_pose(pair) and (agreement := agreement_of(pair, score, layouts)).holds:
-        comparison = compare_with_rivals(pair, score, agreement, rivals, other_moments, layouts)
-        if comparison.has_close_take:
-            return Finding(verified=False, scene=True, contested=True, close_take=comparison.close_take)
-        return Finding(verified=True, duplicates=comparison.duplicates, mismatch=pair.mismatch)
+    compare_frames = cache(lambda videos: second_look(videos, score) if second_look else FrameMatch())
+    agreement = Agreement(by_pixels=False) if _is_common_pose(pair) else agreement_of(pair, score, layouts)
+    if agreement.holds and not pair.change:
+        return _finding(compare_with_rivals(pair, score, agreement, rivals, other_moments, layouts), pair.mismatch)
+    if agreement.holds or (pair.are_videos and has_same_frames(compare_frames(pair))):
+        comparison = compare_with_takes(pair, score, rivals, compare_frames)
+        mismatch = math.nan if comparison.has_close_take else _mismatch_of_videos(pair, compare_frames(pair))
+        return _finding(comparison, mismatch)._replace(moves=True)
 
-    if second_look and pair.are_videos and score >= MIN_REDRAWN_SCORE and second_look(pair, score):
-        return Finding(verified=True, mismatch=0.0)
     if pair.overlay.shows_one_scene:
-        return Finding(verified=False, scene=True)
+        return Finding(verified=False, scene=True, moves=bool(pair.change))
     template_items = count_template_items(pair, rivals)
     if template_items:
         return Finding(verified=False, shared=template_items)
     # Frames that agree broadly, but not in their centre, still show one place.
     return Finding(verified=False, scene=pair.overlay.is_broad)
+
+
+def _finding(comparison: RivalComparison, mismatch: float) -> Finding:
+    """The finding on a pair that agrees."""
+    if comparison.has_close_take:
+        return Finding(verified=False, scene=True, contested=True, close_take=comparison.close_take)
+    return Finding(verified=True, duplicates=comparison.duplicates, mismatch=mismatch)
+
+
+def _mismatch_of_videos(pair: Pair, frames: FrameMatch) -> float:
+    """The sampled frames of an exact copy may fall between those of its source. The same frames make it a close one."""
+    if has_same_frames(frames):
+        return min(pair.mismatch, MAX_CLOSE_MISMATCH * frames.distance)
+    return pair.mismatch
 
 
 def _is_common_pose(pair: Pair) -> bool:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+from collections.abc import Sequence
 from copy import copy
 from functools import lru_cache
 
@@ -10,11 +11,11 @@ import cv2
 import numpy as np
 
 from .._align.images import Image, scaling
+from .._align.movement import SEGMENT_S
 from .._align.thumbnails import Thumbnail
 from .._datasets.recording import Recording
 from .._extract.indexing import kept_thumbnails
 from ..errors import ClipError
-from .changes import SEGMENT_S
 
 SAMPLE_REACH_S = SEGMENT_S
 """Seconds on either side of the matching frame that are compared in the sample. They hold any segment with that frame."""
@@ -97,13 +98,17 @@ class Moment:
         return self._decoded
 
 
-def on_grid(moment: Moment, sample: Image, warp: np.ndarray) -> np.ndarray:
-    """The thumbnails of a moment, registered onto the grid of a sample, float32 [n, h, w]. `warp`: see Overlay."""
+def on_grid(greys: Sequence[np.ndarray], image: Image, sample: Image, warp: np.ndarray) -> np.ndarray:
+    """Thumbnails of a video, registered onto the grid of a sample, float32 [n, h, w].
+
+    Args:
+        image, warp: a frame of that video, and the map from the sample to it; see Overlay.
+    """
     grid_to_image = np.vstack([warp, (0, 0, 1)]) @ scaling(sample.grid, sample.size)
     flags = cv2.INTER_LINEAR | cv2.WARP_INVERSE_MAP
     frames = []
-    for grey in moment.greys:
-        grid_to_thumbnail = scaling(moment.image.size, grey.shape[::-1]) @ grid_to_image
+    for grey in greys:
+        grid_to_thumbnail = scaling(image.size, grey.shape[::-1]) @ grid_to_image
         levels = grey.astype(np.float32)
         frames.append(cv2.warpAffine(levels, grid_to_thumbnail[:2], sample.grid, flags=flags, borderMode=cv2.BORDER_REPLICATE))
     return np.stack(frames)

@@ -10,6 +10,7 @@ import numpy as np
 from .._align.images import DETAIL_SIGMAS, distances
 from .._align.in_space import overlay
 from .._align.mismatch import mismatch_of
+from .._align.movement import MIN_CHANGE_FRAMES, Frames, correlations_of
 from .._align.overlays import EQUAL_CORRELATION, MIN_DIFFERING_DISTANCE, Overlay
 from .changes import HALF_GRID_NEIGHBOURHOOD, OTHER_SPEED_COST, Change, shared_change
 from .moments import Moment, band_pass, on_grid
@@ -24,8 +25,6 @@ MIN_MOVING_AREA = 0.003
 """A video moves if more than this fraction of its pixels does."""
 MAX_STATIC_LEVELS = 2 * MIN_MOVING_LEVELS
 """Standard deviation over the compared segment below which a pixel counts as static."""
-MIN_CHANGE_FRAMES = 4
-"""Frames that both videos need before their changes are compared. Shorter ones are compared as still frames."""
 MAX_DIFFERING = 0.01
 """Fraction of their detail in which two frames may differ, and still be the same frame."""
 MAX_NEAR_DIFFERING = 0.03
@@ -44,6 +43,7 @@ class Shots(NamedTuple):
         sample_coarse, source_coarse: the same in the band COARSE_SIGMAS.
         correlations: of the fine detail, float [T, U].
         nearest: number of the source frame that is closest to the matching frame of the sample.
+        sample_numbers, source_numbers: the numbers of these frames in their videos, int [T] and [U].
     """
 
     sample_fine: np.ndarray
@@ -52,6 +52,8 @@ class Shots(NamedTuple):
     source_coarse: np.ndarray
     correlations: np.ndarray
     nearest: int
+    sample_numbers: np.ndarray
+    source_numbers: np.ndarray
 
 
 class Pair:
@@ -134,6 +136,25 @@ class Pair:
             score = max(0.0, score - OTHER_SPEED_COST)
         return score * (1 - self._static_differing(self.change))
 
+    @property
+    def change_evidence(self) -> float:
+        """The evidence of two moving videos of one scene; 0 for any other pair."""
+        return self.evidence if self.are_videos and self.overlay.shows_one_scene and self.change else 0.0
+
+    @property
+    def frames(self) -> tuple[Frames, Frames]:
+        """The sampled frames of two videos, at every other pixel of the grid, and in the order of their files."""
+        shots = self._shots
+        forwards = slice(None, None, self.sample.direction)
+        return (
+            Frames(shots.sample_numbers / self.sample.recording.fps, shots.sample_fine),
+            Frames(shots.source_numbers[forwards] / self.source.recording.fps, shots.source_fine[forwards]),
+        )
+
+    def compares(self, frame: int) -> bool:
+        """Whether a frame of the sample lies in the segment of the `change`."""
+        return bool(self.change and frame in self._shots.sample_numbers[self.change.rows])
+
     @cached_property
     def mismatch(self) -> float:
         """How loose a copy is: 0 if it is exact, and about 1 at the loosest.
@@ -173,11 +194,11 @@ class Pair:
 
     @cached_property
     def _shots(self) -> Shots:
-        sample_frames = on_grid(self.sample, self.sample.image, np.eye(2, 3))
-        source_frames = on_grid(self.source, self.sample.image, self.overlay.warp)
+        sample_frames = on_grid(self.sample.greys, self.sample.image, self.sample.image, np.eye(2, 3))
+        source_frames = on_grid(self.source.greys, self.source.image, self.sample.image, self.overlay.warp)
         sample_fine = band_pass(sample_frames, DETAIL_SIGMAS) * self.inside
         source_fine = band_pass(source_frames, DETAIL_SIGMAS) * self.inside
-        correlations = _unit_vectors(sample_fine) @ _unit_vectors(source_fine).T
+        correlations = correlations_of(sample_fine, source_fine)
 
         of_matching_frame = correlations[self.sample.frame - self.sample.span.start]
         best = of_matching_frame.max()
@@ -191,12 +212,9 @@ class Pair:
             source_coarse=band_pass(source_frames[columns], COARSE_SIGMAS) * self.inside,
             correlations=correlations[np.ix_(rows, columns)],
             nearest=self.source.span.start + int(of_matching_frame.argmax()),
+            sample_numbers=self.sample.span.start + rows,
+            source_numbers=self.source.span.start + columns,
         )
-
-
-def _unit_vectors(frames: np.ndarray) -> np.ndarray:
-    vectors = frames.reshape(len(frames), -1)
-    return vectors / np.maximum(np.linalg.norm(vectors, axis=1, keepdims=True), 1e-6)
 
 
 def _first_to_last(mask: np.ndarray) -> np.ndarray:

@@ -116,17 +116,27 @@ def _rows_of_parts(query: Query, verifier: Verifier, relations: Relations) -> li
             if not any(_is_same_part(query, match, row, margin=0) for row in templates):
                 beside_templates.append(match | {"shared": templates[0]["shared"]})
             continue
-        if len(earlier) >= MAX_TESTS_PER_PART:
-            continue
-        if earlier and match["score"] < earlier[0]["score"] - MAX_TESTED_SCORE_GAP:
-            continue
-        tested.append(_tested_row(query, match, verifier, relations))
+        if _is_due(match, earlier):
+            tested.append(_tested_row(query, match, verifier, relations))
     if proposed := _proposed_by_pixels(query, tested):
         row = _tested_row(query, proposed, verifier, relations)
         if row["verified"]:
             tested.append(row)
     best = tested[0] if tested else query.matches[0]
     return [best | {"counted": True}, *tested[1:], *beside_templates]
+
+
+def _is_due(match: Match, earlier: list[dict]) -> bool:
+    """Whether a match is tested, after some others of its part have failed.
+
+    SSCD ranks the takes of a scene almost at random. So each of the closest ones is tested, and their evidence chooses.
+    """
+    if earlier and match["score"] < earlier[0]["score"] - MAX_TESTED_SCORE_GAP:
+        return False
+    if len(earlier) < MAX_TESTS_PER_PART:
+        return True
+    sources = {row["reference"] for row in earlier}
+    return any(row["moves"] for row in earlier) and match["reference"] not in sources and len(sources) < COMPARED_ITEMS
 
 
 def _nearest_by_pixels(matches: list[Match]) -> list[Match]:

@@ -1,6 +1,7 @@
-"""The last condition of a copy: no other take of the scene explains the sample nearly as well. See `compare_with_rivals`.
+"""The last condition of a still copy: no other take of the scene explains it nearly as well. See `compare_with_rivals`.
 
 A *rival* is another training item that the search found for the sample, or another moment of the source video.
+next_take.py has the condition for two videos that move.
 """
 
 from __future__ import annotations
@@ -14,10 +15,9 @@ from .._align.keypoints import MIN_INLIERS
 from .._align.mismatch import is_close
 from ..errors import ClipError, VidmemError
 from .agreement import Agreement, is_same_footage
-from .changes import CONCLUSIVE_CHANGE_SCORE
 from .layout import LayoutMatcher
 from .moments import Moment
-from .pairs import MAX_NEAR_DIFFERING, Pair
+from .pairs import Pair
 
 MAX_RIVALS = 4
 """Rivals that a copy must beat. Duplicates of the source do not count, because they could fill all places."""
@@ -29,12 +29,10 @@ MAX_DISTANCE_RATIO = 1 / 3
 """Distance of a copy from its source, as a fraction of that from such a rival (after Carlini et al. 2023, 2301.13188)."""
 MAX_RIVAL_MISMATCH_RATIO = 0.5
 """A close copy of a tiny image also beats a rival if it has less than this fraction of the rival's mismatch."""
-MIN_TAKE_SCORE = 0.5
-"""GSSCD below which a training item is not tested for being another take of a moving or equal pair."""
 MAX_RIVAL_SCORE_GAP = 0.3
-"""Most by which the GSSCD of a rival of such a pair may lie below that of the source."""
+"""Most by which the GSSCD of a rival of a moving or equal pair may lie below that of the source."""
 MIN_RIVAL_SCORE = 0.2
-"""GSSCD from which a rival is compared once the layout agrees. A lower one shows something else, and only costs time."""
+"""GSSCD below which a rival shows something else, if the pair moves, is equal, or has one layout. It only costs time."""
 MIN_RIVAL_LAYOUT_SCORE = 0.3
 """GSSCD from which the layout of a rival is compared, too. Images that only share a style reach MIN_RIVAL_SCORE."""
 TEMPLATE_ITEMS = 3
@@ -53,12 +51,18 @@ class Rival(NamedTuple):
         score: its GSSCD with the sample; 0 for another moment.
         read: reads its matching moment.
         is_version: whether it is known to be a version of the source. It then only counts towards an idle scene.
+        read_pair: reads its pair with the moving sample, where that may begin from other frames than the source's pair.
     """
 
     name: str
     score: float
     read: Callable[[], Moment]
     is_version: bool = False
+    read_pair: Callable[[], Pair] | None = None
+
+    def paired_with(self, sample: Moment) -> Pair:
+        """Its pair with a moving sample. Raises ClipError or VidmemError if a file cannot be read."""
+        return self.read_pair() if self.read_pair else Pair(sample, self.read())
 
 
 class RivalComparison(NamedTuple):
@@ -82,21 +86,17 @@ def compare_with_rivals(
     other_moments: Iterable[Rival],
     layouts: LayoutMatcher | None,
 ) -> RivalComparison:
-    """Compare a sample that agrees with its source with one rival after another. The arguments are those of judge_pair."""
+    """Compare a still pair that agrees with one rival after another. The arguments are those of judge_pair."""
     min_score = _min_rival_score(pair, score, agreement)
     rivals = takewhile(lambda rival: rival.score >= min_score, rivals)
-    if pair.change or not pair.are_videos:
+    if not pair.are_videos:
         rivals = (rival for rival in rivals if not rival.is_version)
-    if pair.change and is_same_footage(pair):  # no rival can be closer
-        return RivalComparison(has_close_take=False, duplicates=_equal_rivals(pair.sample, rivals))
 
     duplicates = []
     idle_takes = 0
     beaten = 0
     rivals = takewhile(lambda _: beaten < MAX_RIVALS, rivals)
-    if not pair.change:  # otherwise the changes have told this moment from the others
-        rivals = chain(rivals, other_moments)
-    for rival, moment in _readable(rivals):
+    for rival, moment in _readable(chain(rivals, other_moments)):
         rival_pair = Pair(pair.sample, moment)
         if not _could_be_source(rival, rival_pair, pair, agreement, layouts):
             beaten += not rival.is_version
@@ -134,22 +134,23 @@ def count_template_items(pair: Pair, rivals: Iterable[Rival]) -> int:
     return len(items) if len(items) >= TEMPLATE_ITEMS else 0
 
 
+def least_take_score(score: float) -> float:
+    """GSSCD below which a rival is no other take of a moving or equal pair with this GSSCD."""
+    return max(MIN_RIVAL_SCORE, score - MAX_RIVAL_SCORE_GAP)
+
+
 def _min_rival_score(pair: Pair, score: float, agreement: Agreement) -> float:
     """GSSCD below which a rival is neither a duplicate of the source nor another take of its scene."""
-    if pair.change or pair.overlay.differs_nowhere:
-        return max(MIN_TAKE_SCORE, score - MAX_RIVAL_SCORE_GAP)
+    if pair.overlay.differs_nowhere:
+        return least_take_score(score)
     if agreement.layout is not None:
         return MIN_RIVAL_SCORE
     return 0.0  # another pose in the same room may score far lower
 
 
 def _could_be_source(rival: Rival, rival_pair: Pair, pair: Pair, agreement: Agreement, layouts: LayoutMatcher | None) -> bool:
-    """Whether the sample agrees with a rival nearly as well as with its source. For a still pair, the scene is enough."""
-    if not pair.change and rival_pair.overlay.is_broad:
-        return True
-    # Two gestures of one person may change alike. A closer take speaks against a copy, unless the sample nearly equals it.
-    is_open = pair.evidence < CONCLUSIVE_CHANGE_SCORE and rival_pair.differing > MAX_NEAR_DIFFERING
-    if is_open and rival_pair.overlay.shows_one_scene and not _is_closer(pair, rival_pair, ratio=1):
+    """Whether the sample agrees with a rival nearly as well as with its source. Showing the scene is enough."""
+    if rival_pair.overlay.is_broad:
         return True
     if agreement.by_pixels or agreement.layout is None or layouts is None:
         return rival_pair.evidence >= MIN_RIVAL_EVIDENCE_RATIO * pair.evidence
@@ -178,20 +179,10 @@ def _is_closer(pair: Pair, rival_pair: Pair, ratio: float) -> bool:
 
 def _is_idle_take(rival_pair: Pair, pair: Pair) -> bool:
     """Whether a seeming duplicate of the source may be another recording of a scene in which nothing happens."""
-    if pair.change or not rival_pair.are_videos:
+    if not rival_pair.are_videos:
         return False
     has_identical_pixels = rival_pair.evidence == pair.evidence
     return not has_identical_pixels and not _is_closer(pair, rival_pair, MAX_DISTANCE_RATIO)
-
-
-def _equal_rivals(sample: Moment, rivals: Iterable[Rival]) -> tuple[str, ...]:
-    """The ids of the best rivals, up to the first that is not the same footage as the sample."""
-    names = []
-    for rival, moment in _readable(rivals):
-        if not is_same_footage(Pair(sample, moment)):
-            break
-        names.append(rival.name)
-    return tuple(names)
 
 
 def _readable(rivals: Iterable[Rival]) -> Iterator[tuple[Rival, Moment]]:

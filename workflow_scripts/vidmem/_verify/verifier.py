@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
-from functools import partial
+from functools import lru_cache, partial
 
 import numpy as np
 
@@ -12,12 +12,12 @@ from .._datasets.recording import Recording
 from .._search.references import ReferenceShards
 from .agreement import is_same_lettering, pixels_agree
 from .candidates import Match, keyframes_of
-from .copies import Finding, SecondLook, judge_pair
-from .footage import Footage
+from .copies import Finding, FrameComparer, judge_pair
+from .footage import Footage, Position
 from .layout import LayoutMatcher
 from .moments import SAMPLE_REACH_S, SOURCE_REACH_S, Moment
 from .pairs import Pair
-from .rivals import MAX_RIVALS, Rival
+from .rivals import COMPARED_ITEMS, MAX_RIVALS, Rival
 
 MIN_OTHER_MOMENT_SCORE = 0.5
 """Cosine with the matching frame from which another keyframe of the source may be another take of its scene."""
@@ -37,7 +37,10 @@ class Verifier:
     footage: Footage
     references: ReferenceShards
     layouts: LayoutMatcher | None
-    second_look: SecondLook | None = field(default=None, kw_only=True)
+    second_look: FrameComparer | None = field(default=None, kw_only=True)
+
+    def __post_init__(self) -> None:
+        self._pair_at = lru_cache(2 * COMPARED_ITEMS)(self._read_pair)  # the takes of a scene are each other's rivals
 
     def judge(self, match: Match, rivals: Iterable[Match]) -> Finding:
         """The finding on a match.
@@ -47,7 +50,7 @@ class Verifier:
         """
         pair = self._pair(match)
         return judge_pair(
-            pair, match["score"], self._rivals(rivals), self._other_moments(match), self.layouts, self.second_look
+            pair, match["score"], self._rivals(match, rivals), self._other_moments(match), self.layouts, self.second_look
         )
 
     def is_same_lettering(self, match: Match) -> bool:
@@ -76,14 +79,22 @@ class Verifier:
         return {"query_frame": sample.frame, "reference_frame": source.frame, "verified": verified, "scene": not verified}
 
     def _pair(self, match: Match) -> Pair:
-        sample = self.footage.moment(self.footage.sample_position(match))
-        source = self.footage.moment(self.footage.source_position(match))
-        return Pair(sample, source)
+        return self._pair_at(self.footage.sample_position(match), self.footage.source_position(match))
 
-    def _rivals(self, matches: Iterable[Match]) -> Iterator[Rival]:
-        for match in matches:
-            read = partial(self.footage.moment, self.footage.source_position(match))
-            yield Rival(match["reference"], match["score"], read, match.get("is_version", False))
+    def _read_pair(self, sample: Position, source: Position) -> Pair:
+        return Pair(self.footage.moment(sample), self.footage.moment(source))
+
+    def _rivals(self, match: Match, rivals: Iterable[Match]) -> Iterator[Rival]:
+        for rival in rivals:
+            read = partial(self.footage.moment, self.footage.source_position(rival))
+            read_pair = partial(self._rival_pair, match, rival)
+            yield Rival(rival["reference"], rival["score"], read, rival.get("is_version", False), read_pair)
+
+    def _rival_pair(self, match: Match, rival: Match) -> Pair:
+        """A rival at its own matching frames and in its own direction, unless these concern other seconds of the sample."""
+        if self._pair(match).compares(rival["query_frame"]):
+            return self._pair(rival)
+        return self._pair(rival | {"query_frame": match["query_frame"]})
 
     def _other_moments(self, match: Match) -> Iterator[Rival]:
         """The keyframes of the source that resemble its matching frame most, without repeating it or each other."""

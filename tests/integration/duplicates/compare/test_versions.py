@@ -7,6 +7,7 @@ import pytest
 from PIL import Image, ImageDraw, ImageEnhance, ImageFilter, ImageOps
 from skimage import data
 
+import takes
 from long_videos import FPS, seconds, write
 from vidmem._datasets.recording import Recording, content_fingerprint
 from vidmem._duplicates.compare import detail
@@ -15,6 +16,7 @@ from vidmem._duplicates.compare.shared_footage import shared_footage
 from vidmem._duplicates.compare.traits import links_on
 from vidmem._duplicates.compare.versions import compare_versions
 from vidmem._extract.indexing import Features
+from vidmem._sources.relations import link_between
 
 PHOTOGRAPH = Image.fromarray(data.coffee()).resize((360, 240), Image.LANCZOS)
 
@@ -169,6 +171,19 @@ def test_the_original_video_wins(tmp_path, kind):
     words, edit = WORSE_VIDEOS[kind]
     frames = seconds("one", 3, 6)
     assert defects(write(tmp_path / "a.mp4", frames), write(tmp_path / "b.mp4", edit(frames))) == ("", words)
+
+
+@pytest.mark.parametrize("draw", [takes.sentence, takes.repetition])
+def test_another_take_is_no_duplicate_and_no_version_but_a_repost_is_both(tmp_path, draw):
+    original, *others = (takes.write(tmp_path / f"{seed}.mp4", draw(seed)) for seed in range(3))
+    for other in others:
+        assert relation(original, other) in ("same scene", "near duplicate")
+        assert link_between(features(original), features(other)) is None
+    reposts = {"compressed": (draw(0), 24, 26), "cut": (draw(0)[5:], 24, 20), "half the rate": (draw(0)[1::2], 12, 20)}
+    for name, stored in reposts.items():
+        repost = takes.write(tmp_path / f"{name}.mp4", *stored)
+        assert relation(original, repost) == "duplicate", name
+        assert link_between(features(original), features(repost)).is_version, name
 
 
 def test_a_video_and_its_reverse_both_stay(tmp_path):

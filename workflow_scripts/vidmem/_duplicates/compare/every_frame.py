@@ -4,14 +4,13 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Iterator
-from typing import NamedTuple
 
 import cv2
 import numpy as np
 
 from ..._align.images import DETAIL_SIGMAS, correlation, distances
-from ..._align.overlays import EQUAL_CORRELATION, MAX_AGREEING_DISTANCE, MIN_DIFFERING_DISTANCE
-from ..._verify.changes import LAG_S, SEGMENT_S
+from ..._align.movement import LAG_S, SEGMENT_S
+from ..._align.overlays import MAX_AGREEING_DISTANCE, MIN_DIFFERING_DISTANCE
 from ..._verify.moments import Moment, band_pass, on_grid
 from ..._verify.pairs import Pair
 
@@ -25,40 +24,25 @@ FIXED_CAMERA = 0.7
 """Correlation of frames half a second apart from which the camera stands. Registration takes a pan for a shift in time."""
 BAR_RANGE = 24
 """Grey levels within which a line of a bar stays in all frames."""
-OTHER_STATE = 0.9
-"""Correlation below which two frames of a video show different moments."""
 
 
-class Agreement(NamedTuple):
-    """How two videos agree along a segment.
+def contradicting_seconds(pair: Pair, frames: range, shown_at: Callable[[int], int]) -> float:
+    """Seconds in which one video shows something at rest that the other lacks. No frame rate explains that.
 
-    Attributes:
-        contradicting_s: seconds in which one shows something at rest that the other lacks. No frame rate explains that.
-        states: different frames of the one that equal a frame of the other. An empty room is one, however long it lasts.
-    """
-
-    contradicting_s: float
-    states: int
-
-
-def agreement(pair: Pair, frames: range, shown_at: Callable[[int], int]) -> Agreement:
-    """Compare some frames of a sample, under the registration of one pair. Raises ClipError if a file cannot be read.
+    Some frames of the sample are compared under the registration of one pair. Raises ClipError if a file cannot be read.
 
     Args:
         shown_at: gives the frame of the source that a frame of the sample is aligned with.
     """
-    fps, contradicting, states = pair.sample.recording.fps, dict[int, np.ndarray](), list[np.ndarray]()
+    fps, contradicting = pair.sample.recording.fps, dict[int, np.ndarray]()
     for number, own, theirs in _neighbourhoods(pair, frames, shown_at):
         frame = own[len(own) // 2]
-        closest = max(theirs, key=lambda other: correlation(frame, other))
         apart = np.stack([distances(frame, other, 5) for other in theirs])
         contradicting[number] = (apart.min(axis=0) > MIN_DIFFERING_DISTANCE) & (_is_still(own) | _is_still(theirs))
         contradicting[number] &= correlation(own[0], own[-1]) >= FIXED_CAMERA
-        if correlation(frame, closest) >= EQUAL_CORRELATION and all(correlation(frame, one) < OTHER_STATE for one in states):
-            states.append(frame)
     masks = np.stack([*contradicting.values()])
     lasting = cv2.dilate((masks.mean(axis=0) >= LASTING).astype(np.uint8), np.ones((3, 3), np.uint8)) > 0
-    return Agreement(int(((masks & ~lasting).mean(axis=(1, 2)) > MAX_CONTRADICTING).sum()) / fps, len(states))
+    return int(((masks & ~lasting).mean(axis=(1, 2)) > MAX_CONTRADICTING).sum()) / fps
 
 
 def _is_still(frames: np.ndarray) -> np.ndarray:
@@ -79,7 +63,10 @@ def _neighbourhoods(pair: Pair, frames: range, shown_at: Callable[[int], int]) -
         own = Moment(sample, centre, SEGMENT_S, frames)
         low, high = np.clip(sorted((shown_at(own.span[0] - lag), shown_at(own.span[-1] + lag))), 0, source.frames - 1).tolist()
         other = Moment(source, low, (high + 1 - low) / source.fps, range(low, high + 1))
-        greys = on_grid(own, pair.sample.image, np.eye(2, 3)), on_grid(other, pair.sample.image, pair.overlay.warp)
+        greys = (
+            on_grid(own.greys, pair.sample.image, pair.sample.image, np.eye(2, 3)),
+            on_grid(other.greys, pair.source.image, pair.sample.image, pair.overlay.warp),
+        )
         inside = (pair.overlay.inside & ~_near_bars(greys[0]) & ~_near_bars(greys[1]))[::2, ::2]
         mine, theirs = (band_pass(grey, DETAIL_SIGMAS) * inside for grey in greys)
         theirs *= np.clip((np.abs(mine).mean() + 1e-3) / (np.abs(theirs).mean() + 1e-3), 0.5, 2)

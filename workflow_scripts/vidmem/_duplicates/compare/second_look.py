@@ -3,22 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from itertools import combinations
 
 import numpy as np
 
-from ..._align.images import correlation
 from ..._align.in_time import MIN_FIT
+from ..._align.movement import LAG_S
 from ..._align.overlays import EQUAL_CORRELATION
 from ..._align.thumbnails import Geometry, Thumbnail, correlate
 from ..._datasets.recording import Recording
 from ..._extract.indexing import Features
 from ..._search.segments import Segment
-from ..._verify.changes import LAG_S
 from ..._verify.moments import Moment
 from ..._verify.pairs import MAX_NEAR_DIFFERING
 from ..._video.regions import FRAME
-from .every_frame import OTHER_STATE
 from .same_frames import FRAME_REACH_S, SameFrame, same_frames
 from .views import View
 
@@ -28,8 +25,6 @@ NEAR_MARGIN = 0.1
 """They must score so much higher there than with each other. Before a fixed camera all takes score high."""
 KEYFRAME_REACH_S = 0.6
 """Seconds from a keyframe within which the frame lies that it stands for."""
-MAX_DISTANCE_SHARE = 0.15
-"""Distance of two frames of one footage, as a share of that between its moments. A distance is 1 - correlation."""
 
 
 def keyframe_scores(one: Features, other: Features) -> np.ndarray:
@@ -77,16 +72,6 @@ def nearly_equal(frames: Iterator[SameFrame]) -> list[View]:
             return []
         views.append(frame.view)
     return views
-
-
-def are_one_footage(views: Sequence[View]) -> bool:
-    """Whether two videos are equal at all tested moments, and far closer to each other than to their other moments."""
-    if not all(view.is_equal for view in views):
-        return False
-    between_videos = 1 - min(view.correlation for view in views)
-    details = [view.details[0] for view in views if view.inside.shape == views[0].inside.shape]
-    between_moments = 1 - min((correlation(*pair) for pair in combinations(details, 2)), default=1.0)
-    return between_moments > 1 - OTHER_STATE and between_videos < MAX_DISTANCE_SHARE * between_moments
 
 
 def is_near_throughout(sample: Features, source: Features, fit: float) -> bool:

@@ -6,28 +6,30 @@ It aligns and tests as an audit does, but asks for more: a model may redraw a vi
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
+from functools import cache
 from typing import NamedTuple
 
 import numpy as np
 
 from ..._align.in_space import closeness_of, overlay_by_boxes, polish_overlay
-from ..._align.in_time import SPEED_STEPS, SURE_CORRELATION
+from ..._align.in_time import SURE_CORRELATION
+from ..._align.movement import SEGMENT_S, FrameMatch
 from ..._extract.indexing import Features
 from ..._search.places import places_of
 from ..._search.refining import refine
 from ..._search.segments import Segment, joined_segments
 from ..._verify.agreement import MIN_CHANGE_EVIDENCE, is_same_footage, pixels_agree
 from ..._verify.candidates import DISTINCT_FRAME_SCORE
-from ..._verify.changes import SEGMENT_S
 from ..._verify.moments import SAMPLE_REACH_S, SOURCE_REACH_S, Moment
-from ..._verify.pairs import Pair
+from ..._verify.pairs import MIN_MOVING_LEVELS, Pair
 from ..._video.regions import FRAME
 from ...errors import ClipError
-from .every_frame import agreement
+from .every_frame import contradicting_seconds
+from .frame_by_frame import frames_in_files
 from .same_frames import same_frames
-from .second_look import are_equal, are_one_footage, is_near_throughout, keyframe_scores, nearly_equal, through_one_frame
+from .second_look import are_equal, is_near_throughout, keyframe_scores, nearly_equal, through_one_frame
 from .views import MAX_UNSEEN, View, closest_view
 
 DUPLICATE, OVERLAP, INTRO, SCENE = "duplicate", "overlap", "shared intro", "same scene"
@@ -41,9 +43,11 @@ MAX_OWN_S, MIN_COVERED = 0.25, 0.95
 """A video lies within another if at most so many seconds at either end are its own, and this share of it is aligned."""
 MOVING, IDLE = "moving", "idle"
 MIN_SURE_CHANGE, CLEAR_CHANGE = 0.5, 0.8
-"""Evidence from which two frames may differ, and from which all may. Two people who take one path have reached 0.53."""
-MAX_CONTRADICTING_S, MIN_STATES = 0.3, 3
-"""See Agreement. So many equal frames show one footage where it moves too fast for its changes to be compared."""
+"""Evidence from which a contradiction leaves a doubt, and from which none is sought in videos that have the same frames."""
+MAX_NEAR_DISTANCE = 1.4
+"""FrameMatch.distance up to which heavy compression may be all that keeps two videos from having the same frames."""
+MAX_CONTRADICTING_S = 0.3
+"""See contradicting_seconds."""
 PLAINLY_CONTRADICTING_S = 2 * MAX_CONTRADICTING_S
 """The same for a first look at a few seconds, whose registration is rougher."""
 MAX_INTRO_SHARE = 2 / 3
@@ -173,16 +177,6 @@ def _moments(segment: Segment, sample: Features, source: Features) -> Iterator[t
         yield (moment.at(frame), Moment(source.recording, other, SOURCE_REACH_S * max(1, abs(segment.speed)), theirs).at(other))
 
 
-def _changes_alike(pair: Pair, speed: float) -> bool:
-    """Whether two videos verify by their changes, and beyond doubt: equal throughout, equal in a frame, or changing alike."""
-    if not pair.change or not pixels_agree(pair):
-        return False
-    signs = pair.evidence >= MIN_SURE_CHANGE, is_same_footage(pair)
-    if abs(speed - 1) > SPEED_STEPS[-1] - 1:  # where little happens, some speed always fits
-        return all(signs)
-    return any(signs) or pair.overlay.differs_nowhere
-
-
 def _is_other_take(sample: Moment, source: Moment, shown_at: Callable[[int], int]) -> bool:
     """Whether two moments plainly show other events before one camera. It needs no keypoints, and settles most neighbours."""
     whole = overlay_by_boxes(sample.image, source.image, FRAME, FRAME, mirrored=False)
@@ -192,7 +186,7 @@ def _is_other_take(sample: Moment, source: Moment, shown_at: Callable[[int], int
     pair = Pair(sample, source, registered)
     if not pair.change or pair.evidence >= MIN_CHANGE_EVIDENCE:
         return False
-    return agreement(pair, sample.span[:-1], shown_at).contradicting_s > PLAINLY_CONTRADICTING_S
+    return contradicting_seconds(pair, sample.span[:-1], shown_at) > PLAINLY_CONTRADICTING_S
 
 
 def _tested(segment: Segment, sample: Features, source: Features) -> tuple[str, View | None]:
@@ -203,12 +197,13 @@ def _tested(segment: Segment, sample: Features, source: Features) -> tuple[str, 
     def shown_at(frame: int) -> int:
         return round(segment.reference_first + (frame - frames.start) * step)
 
+    frames_of = cache(frames_in_files)
     for moments in _moments(segment, sample, source):
         if not tested and not segment.view and _is_other_take(*moments, shown_at):
             return SCENE, None
         tested.append(pair := Pair(*moments))
         # The first test is where they agree least. Clear changes there hold under new subtitles, too.
-        if len(tested) == 1 and _changes_alike(pair, segment.speed) and pair.evidence >= CLEAR_CHANGE:
+        if len(tested) == 1 and pair.change_evidence >= CLEAR_CHANGE and frames_of(pair).is_same:
             return MOVING, View.of(pair.overlay)
 
     def second_look() -> list[View]:
@@ -216,20 +211,37 @@ def _tested(segment: Segment, sample: Features, source: Features) -> tuple[str, 
         moments = [(frame / sample.recording.fps, shown_at(frame) / source.recording.fps) for frame in probed]
         return nearly_equal(same_frames(sample.recording, source.recording, moments, abs(segment.speed)))
 
-    if scenes := [pair for pair in tested if pair.overlay.shows_one_scene]:
-        best = max(scenes, key=lambda pair: pair.overlay.correlation)
-        found = agreement(best, frames, shown_at)
-        if found.contradicting_s > MAX_CONTRADICTING_S:
-            # Thumbnails also contradict each other at the rim of an inset picture.
-            is_open = all(pair.change and pair.evidence >= MIN_SURE_CHANGE for pair in tested) and are_equal(second_look())
-            return NEAR if is_open else SCENE, None
-        if found.states >= MIN_STATES or any(_changes_alike(pair, segment.speed) for pair in tested):
-            return MOVING, View.of(best.overlay)
-        if all(not pair.change and is_same_footage(pair) for pair in tested):
-            return IDLE, View.of(best.overlay)
-    if tested and segment.fit >= SURE_CORRELATION and (views := second_look()):
-        return MOVING if are_one_footage(views) else NEAR, views[0]
+    scenes = [pair for pair in tested if pair.overlay.shows_one_scene]
+    best = max(scenes or tested, key=lambda pair: pair.overlay.correlation, default=None)
+    if best and scenes and contradicting_seconds(best, frames, shown_at) > MAX_CONTRADICTING_S:
+        # Thumbnails also contradict each other at the rim of an inset picture.
+        is_open = all(pair.change and pair.evidence >= MIN_SURE_CHANGE for pair in tested) and are_equal(second_look())
+        return NEAR if is_open else SCENE, None
+    if not best or not (segment.fit >= SURE_CORRELATION or any(map(pixels_agree, scenes))):
+        return SCENE * bool(scenes), None
+
+    distance = _distance_where_moving(map(frames_of, tested))
+    if distance is None and all(not pair.change and is_same_footage(pair) for pair in tested):
+        return IDLE, View.of(best.overlay)
+    if distance is not None and distance > MAX_NEAR_DISTANCE:
+        return SCENE * bool(scenes), None
+    is_same = distance is not None and distance <= 1
+    if is_same and scenes:
+        return MOVING, View.of(best.overlay)
+    if views := second_look():
+        return MOVING if is_same else NEAR, views[0]
     return SCENE * bool(scenes), None
+
+
+def _distance_where_moving(matches: Iterable[FrameMatch]) -> float | None:
+    """The least distance at the moments at which both videos move; None without any. One that plainly differs decides."""
+    distances = []
+    for match in matches:
+        if match.is_same or match.levels > MIN_MOVING_LEVELS:
+            if match.distance > MAX_NEAR_DISTANCE:
+                return match.distance
+            distances.append(match.distance)
+    return min(distances, default=None)
 
 
 def _of_videos(sample: Features, source: Features, segments: list[Segment]) -> Shared:

@@ -1,0 +1,80 @@
+"""A moving copy is told from other takes of its scene, at any speed, and although its frames fall between the sampled ones."""
+
+from functools import partial
+
+import cv2
+import numpy as np
+import pytest
+
+from photographs import photograph
+from takes import CAMERA_HZ, moment_of, repetition, sentence, write
+from vidmem._duplicates.compare.frame_by_frame import second_look
+from vidmem._verify.copies import judge_pair
+from vidmem._verify.pairs import Pair
+from vidmem._verify.rivals import Rival
+
+SCORE = 0.9
+
+
+def judged(sample, source, rivals=(), seconds=(1, 1), look=second_look):
+    others = [Rival(file.stem, SCORE, partial(moment_of, file, seconds[1], 3)) for file in rivals]
+    return judge_pair(Pair(moment_of(sample, seconds[0], 2), moment_of(source, seconds[1], 3)), SCORE, others, [], None, look)
+
+
+@pytest.fixture(scope="module", params=[sentence, repetition])
+def scene(request, tmp_path_factory):
+    """The function that draws the takes of a scene, and the files of four."""
+    folder = tmp_path_factory.mktemp("takes")
+    return request.param, [write(folder / f"{seed}.mp4", request.param(seed)) for seed in range(4)]
+
+
+def test_another_take_agrees_with_its_best_match_but_no_better_than_with_the_next(scene):
+    _, (sample, *training) = scene
+    findings = [judged(sample, source, [file for file in training if file != source]) for source in training]
+    assert any(finding.contested for finding in findings)
+    assert all(finding.scene and not finding.verified for finding in findings)
+
+
+def test_a_copy_verifies_with_its_source_alone_and_a_repost_is_no_rival(scene, tmp_path):
+    draw, (source, *others) = scene
+    sample = write(tmp_path / "sample.mp4", draw(0)[4:52:3], 8)
+    repost = write(tmp_path / "repost.mp4", draw(0), crf=24)
+    finding = judged(sample, source, [repost, *others])
+    assert (finding.verified, finding.duplicates) == (True, ("repost",))
+    assert not judged(sample, others[0], [source, *others[1:]]).verified
+
+
+@pytest.mark.parametrize("draw", [sentence, repetition])
+@pytest.mark.parametrize(
+    ("rate", "count", "taken"),
+    [
+        pytest.param(60, 150, np.arange(40, 89), id="60 Hz played at 8 Hz"),
+        pytest.param(CAMERA_HZ, 120, np.arange(20, 69), id="24 Hz played at 8 Hz"),
+        pytest.param(12, 360, np.linspace(0, 359, 49).astype(int), id="49 frames spread over 30 seconds"),
+    ],
+)
+def test_the_matching_frames_tell_the_speed(tmp_path, draw, rate, count, taken):
+    source = write(tmp_path / "source.mp4", draw(0, count), rate)
+    seconds = 3, taken[24] / rate
+    finding = judged(write(tmp_path / "copy.mp4", draw(0, count)[taken], 8), source, seconds=seconds)
+    assert finding.verified
+    other_take = write(tmp_path / "other.mp4", draw(1, count)[taken], 8)
+    next_take = write(tmp_path / "next.mp4", draw(2, count), rate)
+    assert not judged(other_take, source, [next_take], seconds).verified
+
+
+def flutter(count, stream):
+    """A flag in a storm: each frame bends the photograph anew."""
+    pixels = np.dstack(np.meshgrid(range(128), range(128)))
+    bends = (cv2.resize(stream.normal(0, 4, (5, 5, 2)), (128, 128)) for _ in range(count))
+    return np.stack([cv2.remap(photograph(0), np.float32(pixels + bend), None, cv2.INTER_LINEAR) for bend in bends])
+
+
+def test_in_fast_motion_the_second_look_finds_the_copy_and_no_other_take(tmp_path, stream):
+    frames = flutter(64, stream)
+    source = write(tmp_path / "source.mp4", frames, 16)
+    copy = write(tmp_path / "copy.mp4", frames[9:41], 16)
+    other = write(tmp_path / "other.mp4", flutter(32, stream), 16)
+    assert not judged(copy, source, seconds=(1, 1.5), look=None).verified
+    assert judged(copy, source, seconds=(1, 1.5)).verified
+    assert not judged(other, source, seconds=(1, 1.5)).verified

@@ -1,0 +1,124 @@
+"""Compare two videos by all frames of their files, and not only by the sampled ones. See `frames_in_files`.
+
+Videos are sampled at a few frames a second. In fast motion or at another speed, the frames of a copy fall between those of
+its source. And only the very same frames tell a duplicate from a close repetition. _align/movement.py measures.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Sequence
+from itertools import chain
+
+import numpy as np
+
+from ..._align.images import Image
+from ..._align.movement import SEGMENT_S, FrameMatch, Frames, correlations_of, match_frames, rough_correlation
+from ..._align.overlays import EQUAL_CORRELATION
+from ..._align.speed import fitted_line
+from ..._align.thumbnails import Thumbnail
+from ..._datasets.recording import Recording
+from ..._verify.agreement import MIN_REDRAWN_SCORE
+from ..._verify.moments import Moment, on_grid
+from ..._verify.pairs import Pair
+from .same_frames import FRAME_REACH_S, SIDE, SameFrame, frames_around, same_frames
+from .second_look import moves_fast
+from .views import View
+
+MIN_UNREGISTERED_SCORE = 0.8
+"""GSSCD from which the files of a pair are read, although its matching frames could not be registered."""
+MIN_ROUGH_CORRELATION = 0.4
+"""Correlation of the changes of the sampled frames, at the speed that fits them, from which the files are read."""
+TIME_LAPSE_REACH_S = 30.0
+"""Seconds on either side of the matching frame in which the frames of a time lapse are sought."""
+MIN_TIME_LAPSE_STEP = 2
+"""A sample may be a time lapse if it changes more from frame to frame than its source does in so many frames."""
+MIN_SLOW_MOTION_STEP = 3
+"""A sample may be in slow motion if it changes less in so many frames than its source does from frame to frame."""
+
+
+def second_look(pair: Pair, score: float) -> FrameMatch:
+    """frames_in_files for a pair of videos with this GSSCD, unless its sampled frames rule out that they are the same.
+
+    Raises:
+        ClipError: a file cannot be read again.
+    """
+    if score < MIN_REDRAWN_SCORE:
+        return FrameMatch()
+    is_promising = _may_have_same_frames(pair) if pair.overlay.shows_one_scene else score >= MIN_UNREGISTERED_SCORE
+    if is_promising or moves_fast(pair.source.recording, pair.source.frame, SEGMENT_S / 2):
+        return frames_in_files(pair)
+    return FrameMatch()
+
+
+def _may_have_same_frames(pair: Pair) -> bool:
+    """Whether two videos of one scene change alike, or at such different speeds that their sampled frames cannot tell."""
+    if not pair.change:
+        return False
+    sample, source = pair.frames
+    fps = pair.sample.recording.fps
+    is_slow_motion = _likeness(sample, MIN_SLOW_MOTION_STEP) > _likeness(source, 1)
+    if pair.evidence >= MIN_ROUGH_CORRELATION or is_slow_motion or _is_time_lapse(pair):
+        return True
+    return rough_correlation(sample, source, pair.sample.frame / fps, fps) >= MIN_ROUGH_CORRELATION
+
+
+def frames_in_files(pair: Pair) -> FrameMatch:
+    """How the seconds around the matching frames of two videos agree. Raises ClipError if a file cannot be read again."""
+    sample, source = pair.sample.recording, pair.source.recording
+    closest = _closest_frame(pair)
+    view = closest.view
+    if not view.is_broad:
+        return FrameMatch()
+    seconds = np.array(pair.sample.span) / sample.fps
+    drawn = _stored(sample, [(seconds[0] + seconds[-1]) / 2], np.ptp(seconds) / 2, view.sample, view, np.eye(2, 3))
+    if _is_time_lapse(pair):
+        shown = _stored(source, _seconds_of_time_lapse(pair, view), FRAME_REACH_S / 2, view.source, view, view.warp)
+    else:
+        ends = np.array([pair.source.span[0], pair.source.span[-1]]) / source.fps
+        shown = _stored(source, [ends.mean()], np.ptp(ends) / 2 + 1 / source.fps, view.source, view, view.warp)
+    return match_frames(drawn, shown, view.inside, closest.seconds[0], sample.fps)
+
+
+def _closest_frame(pair: Pair) -> SameFrame:
+    """The frames of both files that are closest to each other, near the matching ones."""
+    sample, source = pair.sample.recording, pair.source.recording
+    second, source_second = pair.sample.frame / sample.fps, pair.source.frame / source.fps
+    tried = same_frames(sample, source, [(second + step / sample.fps, source_second) for step in (0, -1, 1)])
+    closest = next(tried)
+    may_be_blurred = closest.view.is_broad and closest.view.correlation < EQUAL_CORRELATION
+    if may_be_blurred and moves_fast(source, pair.source.frame, SEGMENT_S / 2):  # such a frame registers badly
+        closest = max([closest, *tried], key=lambda frame: frame.view.closeness)
+    return closest
+
+
+def _stored(video: Recording, seconds: Sequence[float], reach_s: float, image: Image, view: View, warp: np.ndarray) -> Frames:
+    """All frames of a file within reach of some seconds, on the grid of a view. `image` is the video's frame in that view."""
+    frames = {frame.second: frame for frame in chain(*frames_around(video, seconds, reach_s, SIDE))}
+    greys = [Thumbnail.grey_of(frames[second].pixels) for second in sorted(frames)]
+    return Frames.of(np.array(sorted(frames)), on_grid(greys, image, view.sample, warp))
+
+
+def _is_time_lapse(pair: Pair) -> bool:
+    """Whether the sample may run through its source so fast that it leaves the compared seconds, as spread frames do."""
+    sample, source = pair.frames
+    goes_on = pair.source.recording.frames > len(pair.source.span)
+    return goes_on and _likeness(sample, 1) < _likeness(source, MIN_TIME_LAPSE_STEP)
+
+
+def _likeness(frames: Frames, step: int) -> float:
+    """The median correlation of sampled frames that lie so many apart; NaN if there are too few."""
+    if len(frames.details) <= step:
+        return math.nan
+    return float(np.median(correlations_of(frames.details, frames.details).diagonal(step)))
+
+
+def _seconds_of_time_lapse(pair: Pair, view: View) -> list[float]:
+    """The seconds of the source that the frames of the sample show, by the sampled frames of a long stretch of it."""
+    stretch = Moment(pair.source.recording, pair.source.frame, TIME_LAPSE_REACH_S)
+    sample, source = (
+        Frames.of(np.array(moment.span) / moment.recording.fps, on_grid(moment.greys, image, view.sample, warp))
+        for moment, image, warp in ((pair.sample, view.sample, np.eye(2, 3)), (stretch, view.source, view.warp))
+    )
+    line = fitted_line(sample.details * view.inside, source.details * view.inside, sample.seconds, source.seconds)
+    return line.at(sample.seconds).clip(source.seconds[0], source.seconds[-1]).tolist()

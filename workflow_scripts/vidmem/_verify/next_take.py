@@ -1,0 +1,67 @@
+"""The last condition of a moving copy: it agrees with its source far better than with the next take. See `compare_with_takes`.
+
+No constant separates copies from other takes. Two push-ups of one person agree better than a loose copy and its source do.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from itertools import takewhile
+
+from .._align.movement import FrameMatch
+from ..errors import ClipError, VidmemError
+from .agreement import MIN_CHANGE_EVIDENCE
+from .pairs import MAX_DIFFERING, MAX_NEAR_DIFFERING, Pair
+from .rivals import MAX_RIVALS, Rival, RivalComparison, least_take_score
+
+MAX_FRAME_DISTANCE_RATIO = 2 / 3
+"""A source that has the sample's frames beats a rival if its FrameMatch.distance is under this fraction of the rival's."""
+
+SecondLook = Callable[[Pair], FrameMatch]
+"""Compares two videos by all frames of their files."""
+
+
+def is_far_ahead(evidence: float, next_evidence: float) -> bool:
+    """Whether the evidence of a source is far above that of a rival.
+
+    Its *lead* is the difference of their Fisher z, as a correlation. The lead must be evidence enough by itself, and no less
+    than the rival's evidence: where a scene repeats itself closely, some repetitions are much closer than others.
+
+    >>> [is_far_ahead(*pair) for pair in ((0.4, 0.0), (0.53, 0.35), (0.76, 0.34), (0.84, 0.6), (1.0, 1.0))]
+    [True, False, True, False, False]
+    """
+    lead = (evidence - next_evidence) / max(1 - evidence * next_evidence, 1e-6)
+    return lead >= max(MIN_CHANGE_EVIDENCE, next_evidence)
+
+
+def has_same_frames(frames: FrameMatch, max_differing: float = MAX_NEAR_DIFFERING) -> bool:
+    """Whether two videos have the same frames, also where they stand still. Two subjects can share a moving backdrop."""
+    return frames.is_same and frames.differing <= max_differing
+
+
+def compare_with_takes(pair: Pair, score: float, rivals: Iterable[Rival], second_look: SecondLook) -> RivalComparison:
+    """Compare a moving sample that agrees with its source with one rival after another.
+
+    The source beats a rival by its lead in evidence, or by having the sample's very frames, and having them clearly more closely.
+    A rival with the frames of the source is its duplicate.
+    """
+    duplicates = []
+    beaten = 0
+    for rival in takewhile(lambda rival: rival.score >= least_take_score(score), rivals):
+        if rival.is_version:
+            continue
+        try:
+            take = rival.paired_with(pair.sample)
+            if take.are_videos and not is_far_ahead(pair.change_evidence, take.change_evidence):
+                if has_same_frames(second_look(Pair(pair.source, take.source)), MAX_DIFFERING):
+                    duplicates.append(rival.name)
+                    continue
+                frames = second_look(pair)
+                if not has_same_frames(frames) or frames.distance >= MAX_FRAME_DISTANCE_RATIO * second_look(take).distance:
+                    return RivalComparison(has_close_take=True, close_take=rival.name)
+        except (VidmemError, ClipError):  # a lost file cancels no copy
+            continue
+        beaten += 1
+        if beaten == MAX_RIVALS:
+            break
+    return RivalComparison(has_close_take=False, duplicates=tuple(duplicates))
