@@ -41,7 +41,11 @@ MAX_POLISH_CHANGE = 0.25
 MAX_TINY_SHIFT = 4
 """Pixels of the grid by which a tiny frame is shifted on trial. One of its own pixels is more than polishing bridges."""
 MIN_SHIFTED_CORRELATION = 0.8
-"""Correlation from which that trial is polished."""
+"""Correlation from which that trial is polished, and from which frames that ECC cannot polish are still shifted."""
+SHIFT_STEPS = 3
+"""Steps of that shift, which bridge about one pixel of the grid."""
+MIN_SHIFT_GRADIENT = 0.1
+"""Fraction of the strongest gradient that a direction needs for it. Stripes have none along themselves."""
 
 
 def overlay(sample: Image, source: Image) -> Overlay:
@@ -89,9 +93,21 @@ def polish_overlay(rough: Overlay) -> Overlay:
     with suppress_file_faults(cv2.error):  # unrelated frames do not converge
         _, correction = cv2.findTransformECC(sample, source, identity, cv2.MOTION_AFFINE, POLISH_CRITERIA)
         correction = np.vstack([correction, (0, 0, 1)])
-        if np.abs(correction[:2, :2] - np.eye(2)).max() < MAX_POLISH_CHANGE:
+        if 0 < np.abs(correction[:2, :2] - np.eye(2)).max() < MAX_POLISH_CHANGE:
             return replace(rough, warp=rough.warp @ to_pixels @ correction @ np.linalg.inv(to_pixels))
-    return rough
+    return _shifted_across_edges(rough) if rough.correlation >= MIN_SHIFTED_CORRELATION else rough
+
+
+def _shifted_across_edges(pair: Overlay) -> Overlay:
+    """The overlay after a small shift by least squares. ECC does not move parallel stripes, which determine no affine map."""
+    for _ in range(SHIFT_STEPS):
+        sample, source = pair.details
+        gradients = np.dstack(np.gradient(source)[::-1])[pair.inside]
+        step = np.linalg.lstsq(gradients, (sample - source)[pair.inside], rcond=MIN_SHIFT_GRADIENT)[0]
+        shift = np.eye(3)
+        shift[:2, 2] = step * pair.sample.size / pair.sample.grid
+        pair = replace(pair, warp=pair.warp @ shift)
+    return pair
 
 
 def _best_shift(whole: Overlay) -> Overlay:
