@@ -93,7 +93,7 @@ def one_picture(one: Image, other: Image) -> View | None:
         return None
     for view in _views(one, other):
         if view.agreement >= MIN_VIEW_AGREEMENT and differs_only_by_graphics(view):
-            return view
+            return None if view.is_recoloured else view
     return None
 
 

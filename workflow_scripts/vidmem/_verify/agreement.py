@@ -34,6 +34,8 @@ def agreement_of(pair: Pair, score: float, layouts: LayoutMatcher | None) -> Agr
     """Test a pair with this GSSCD by its pixels, and by its layout where the pixels leave the question open."""
     by_pixels = pixels_agree(pair) or _is_soft_tiny_copy(pair)
     may_be_copy = by_pixels or score >= MIN_REDRAWN_SCORE
+    if may_be_copy and pair.is_recoloured:
+        return Agreement(by_pixels=False)
     if layouts and may_be_copy and needs_layout(pair):
         return Agreement(by_pixels, layouts.compare(pair.overlay))
     return Agreement(by_pixels)
@@ -41,7 +43,7 @@ def agreement_of(pair: Pair, score: float, layouts: LayoutMatcher | None) -> Agr
 
 def pixels_agree(pair: Pair) -> bool:
     """Whether sample and source show one scene, and also the same events or the same frame."""
-    if not pair.overlay.shows_one_scene:
+    if not pair.overlay.shows_one_scene or pair.is_recoloured:
         return False
     if pair.change:
         return pair.evidence >= MIN_CHANGE_EVIDENCE
@@ -74,6 +76,6 @@ def is_same_footage(pair: Pair) -> bool:
 
 def is_same_lettering(pair: Pair) -> bool:
     """Whether a sample without descriptors is a copy. It must be equal: any words in one font have matching keypoints."""
-    if not pair.overlay.differs_nowhere:
+    if not pair.overlay.differs_nowhere or pair.is_recoloured:
         return False
     return not pair.change or pixels_agree(pair)

@@ -23,6 +23,10 @@ from .rivals import TEMPLATE_ITEMS
 
 LETTERING_SIZE = (32, 32)
 """Size in pixels at which the detail of plain frames is searched. The verifier then compares the full frames."""
+PLAIN_COLOUR_SIZE = (6, 6)
+"""Size in pixels at which their colours are compared."""
+PLAIN_COLOUR_COST = 0.2
+"""Correlation that black in place of white costs a match. It puts a flag before the others with the same stripes."""
 MAX_EMPTY_LEVELS = 4.0
 """Grey levels of detail up to which a frame shows nothing at all, and is not searched."""
 MATCHES_PER_PLAIN_FRAME = 2
@@ -34,11 +38,17 @@ PLAIN_CLIPS_AT_ONCE = 64
 
 
 class _PlainFrame(NamedTuple):
-    """A keyframe by its clip id and number, with its detail at unit norm, float32 of LETTERING_SIZE."""
+    """A keyframe by its clip id and number.
+
+    Attributes:
+        detail: at unit norm, float32 of LETTERING_SIZE.
+        colours: RGB, float32 [*PLAIN_COLOUR_SIZE, 3], 0..1.
+    """
 
     name: str
     number: int
     detail: np.ndarray
+    colours: np.ndarray
 
 
 def plain_pairs(
@@ -51,8 +61,9 @@ def plain_pairs(
     """Match each keyframe of some plain samples with the closest frames of the plain training clips, also mirrored.
 
     Returns:
-        The matches of each sample, the best first and templates last. Their `score` is 0, `fit` is the correlation,
-        and `sharing_items` counts the different training items that have the frame. `doubt` says what was not searched.
+        The matches of each sample, the best first and templates last. Their `score` is 0, and `fit` is the correlation
+        less the cost of other colours. `sharing_items` counts the different training items that have the frame.
+        `doubt` says what was not searched.
     """
     samples = list(_plain_frames(names, queries, query_footage))
     if not samples:
@@ -63,13 +74,15 @@ def plain_pairs(
     if not sources:
         return {}
     details = np.array([source.detail.ravel() for source in sources])
+    colours = np.array([source.colours for source in sources])
     videos = np.array([video_of(source.name) for source in sources])
     matches_of: dict[str, list[Match]] = {}
     for sample in samples:
         correlations = np.maximum(details @ sample.detail.ravel(), details @ sample.detail[:, ::-1].ravel())
         sharing_videos = np.unique(videos[correlations >= EQUAL_CORRELATION])
         sharing_items = _count_different([details[videos == video] for video in sharing_videos])
-        for index in np.argsort(-correlations, kind="stable")[:MATCHES_PER_PLAIN_FRAME]:
+        fits = correlations - PLAIN_COLOUR_COST * np.abs(colours - sample.colours).mean(axis=(1, 2, 3))
+        for index in np.argsort(-fits, kind="stable")[:MATCHES_PER_PLAIN_FRAME]:
             match = {
                 "query": sample.name,
                 "reference": sources[index].name,
@@ -78,7 +91,7 @@ def plain_pairs(
                 "score": 0.0,
                 "sharing_items": sharing_items,
                 "doubt": doubt,
-                "fit": float(correlations[index]),
+                "fit": float(fits[index]),
             }
             matches_of.setdefault(sample.name, []).append(match)
     for matches in matches_of.values():
@@ -121,4 +134,5 @@ def _frames_of_clip(name: str, recording: Recording, keyframes: list[int]) -> It
         for number, frame, _ in recording.pictures(keyframes):
             detail = cv2.resize(Image(frame).detail, LETTERING_SIZE, interpolation=cv2.INTER_AREA)
             if np.abs(detail).max() > MAX_EMPTY_LEVELS:
-                yield _PlainFrame(name, number, detail / np.linalg.norm(detail))
+                colours = cv2.resize(frame, PLAIN_COLOUR_SIZE, interpolation=cv2.INTER_AREA).astype(np.float32) / 255
+                yield _PlainFrame(name, number, detail / np.linalg.norm(detail), colours)

@@ -13,6 +13,7 @@ from .._align.mismatch import mismatch_of
 from .._align.movement import MIN_CHANGE_FRAMES, Frames, correlations_of
 from .._align.overlays import EQUAL_CORRELATION, MIN_DIFFERING_DISTANCE, Overlay
 from .changes import HALF_GRID_NEIGHBOURHOOD, OTHER_SPEED_COST, Change, shared_change
+from .colours import is_recoloured_drawing
 from .moments import Moment, band_pass, on_grid
 
 COARSE_SIGMAS = (1.5, 7.0)
@@ -94,6 +95,11 @@ class Pair:
     def inside(self) -> np.ndarray:
         """The pixels that both sides have, at every other pixel of the grid, bool [h, w]."""
         return self.overlay.inside[::2, ::2]
+
+    @cached_property
+    def is_recoloured(self) -> bool:
+        """Whether the matching frames are flat drawings in different colours."""
+        return is_recoloured_drawing(self.overlay)
 
     @cached_property
     def moving_sides(self) -> int:

@@ -211,7 +211,7 @@ def _tested(segment: Segment, sample: Features, source: Features) -> tuple[str, 
         moments = [(frame / sample.recording.fps, shown_at(frame) / source.recording.fps) for frame in probed]
         return nearly_equal(same_frames(sample.recording, source.recording, moments, abs(segment.speed)))
 
-    scenes = [pair for pair in tested if pair.overlay.shows_one_scene]
+    scenes = [pair for pair in tested if pair.overlay.shows_one_scene and not pair.is_recoloured]
     best = max(scenes or tested, key=lambda pair: pair.overlay.correlation, default=None)
     if best and scenes and contradicting_seconds(best, frames, shown_at) > MAX_CONTRADICTING_S:
         # Thumbnails also contradict each other at the rim of an inset picture.

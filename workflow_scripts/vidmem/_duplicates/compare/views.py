@@ -12,6 +12,7 @@ from ..._align.images import DETAIL_SIGMAS, Image, scaling
 from ..._align.in_space import closeness_of, overlay, overlay_by_boxes, polish_overlay
 from ..._align.keypoints import MIN_INLIERS
 from ..._align.overlays import EQUAL_CORRELATION, MIN_CORRELATION_WITHOUT_KEYPOINTS, MIN_SCENE_AREA, Overlay, at_contrast_of
+from ..._verify.colours import is_recoloured_drawing
 from ..._verify.pairs import EXACT_CORRELATION, MAX_DIFFERING
 from ..._video.keyframes import BAR, EDGE, without_bars
 from ..._video.regions import FRAME, Box
@@ -76,15 +77,20 @@ class View(Overlay):
         """Whether both frames have too little detail to tell anything, as in a fade."""
         return bool(self.textured.mean() < MIN_SCENE_AREA / 2 and not self.differing and not self.shows_one_scene)
 
+    @cached_property
+    def is_recoloured(self) -> bool:
+        """Whether the frames are flat drawings in different colours."""
+        return is_recoloured_drawing(self)
+
     @property
     def is_equal(self) -> bool:
         """Whether the part that both frames have is one picture."""
-        return self.shows_one_scene and self.has_one_source and self.differing <= MAX_DIFFERING
+        return self.shows_one_scene and self.has_one_source and self.differing <= MAX_DIFFERING and not self.is_recoloured
 
     @property
     def is_nearly_equal(self) -> bool:
         """Whether that part may be one picture, after an edit or heavy compression."""
-        if not self.shows_one_scene:
+        if not self.shows_one_scene or self.is_recoloured:
             return False
         if self.has_one_source and self.agreement >= NEAR_AGREEMENT:
             return True
