@@ -33,8 +33,8 @@ def build_set(entries: Sequence[Entry], folder: Path, repositories: Repositories
         else:
             (folder / file).unlink(missing_ok=True)
     failures = {}
-    for entry, original, reason in originals_of([entry for entry in entries if entry.file not in recipes], repositories):
-        failure = reason if original is None else write_file(original, entry, folder)
+    for entry, originals, reason in originals_of([entry for entry in entries if entry.file not in recipes], repositories):
+        failure = write_file(originals, entry, folder) if originals else reason
         if failure:
             failures[entry.file] = f"{entry.repository} at {entry.commit[:10]}, {entry.path}: {failure}"
         else:
@@ -45,21 +45,22 @@ def build_set(entries: Sequence[Entry], folder: Path, repositories: Repositories
     return failures
 
 
-def originals_of(entries: Sequence[Entry], repositories: Repositories) -> Iterator[tuple[Entry, bytes | None, str]]:
-    """Each entry with its published file, or with None and the reason. The files of one commit are fetched together."""
+def originals_of(entries: Sequence[Entry], repositories: Repositories) -> Iterator[tuple[Entry, list[bytes], str]]:
+    """Each entry with its published files, or with none and the reason. The files of one commit are fetched together."""
     by_commit = defaultdict(list)
     for entry in entries:
         by_commit[entry.repository, entry.commit].append(entry)
     for (repository, commit), group in by_commit.items():
-        originals, reason = repositories.read(repository, commit, sorted({entry.path for entry in group}))
+        originals, reason = repositories.read(repository, commit, sorted({path for entry in group for path in entry.paths}))
         for entry in group:
-            yield entry, originals.get(entry.path), reason
+            is_complete = all(path in originals for path in entry.paths)
+            yield entry, [originals[path] for path in entry.paths] if is_complete else [], reason
 
 
-def write_file(original: bytes, entry: Entry, folder: Path) -> str:
+def write_file(originals: Sequence[bytes], entry: Entry, folder: Path) -> str:
     """Cut and write one file. Return why it cannot be cut, or '' if it was written."""
     try:
-        content = cut_file(original, entry)
+        content = cut_file(originals[0], entry, originals[1:])
     except (av.FFmpegError, IndexError, OSError, ValueError) as error:
         raise_if_machine_fault(error, entry.file)
         return f"it cannot be cut: {error}"

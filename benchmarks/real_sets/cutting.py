@@ -1,7 +1,8 @@
 """Cut a file of a set out of a published video or figure. PyAV brings FFmpeg's filters, so no ffmpeg program is needed."""
 
 import io
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from fractions import Fraction
 from itertools import chain
 
@@ -13,6 +14,7 @@ from PIL import Image
 from vidmem.errors import VidmemError
 
 from .manifest import HINT, Entry
+from .planting import PLANTS, bounce, seeded
 
 FFMPEG_STEPS = ("crop", "format", "fps", "scale", "setpts", "tpad", "trim", "untile")
 """Other filters are refused, because some of them read and write files."""
@@ -21,23 +23,48 @@ CPU_AVX_512 = 13
 """OpenCV's CV_CPU_AVX_512F, which its Python module does not name."""
 
 
-def cut_file(original: bytes, entry: Entry) -> bytes:
-    """The content of an entry's file, from that of the file in its repository."""
+def cut_file(original: bytes, entry: Entry, others: Sequence[bytes] = ()) -> bytes:
+    """The content of an entry's file, from that of the file in its repository, and of the others if it names several."""
     encoder, *settings = entry.encoding.split(":")
     if encoder == "unchanged":
         return original
-    if encoder == "png":
-        return cut_icon(original, entry)
-    quality = int(settings[0])
     if encoder == "jpeg":
-        return cut_image(original, entry, quality)
-    frames = filtered_frames(original, entry)
+        return cut_image(original, entry, int(settings[0]))
+    entry, plant = without_plant(entry)
+    if encoder == "png":
+        return cut_icon(original, entry, plant)
+    quality = int(settings[0])
+    frames = moving_digits([original, *others], entry) if entry.cut == "bounce" else filtered_frames(original, entry)
     first = next(frames, None)
     if first is None:
         raise VidmemError("at least one frame", f"none after {entry.cut}", entry.file, "check the times of the cut")
+    if plant:
+        pixels = np.stack([frame.to_ndarray(format="rgb24") for frame in chain([first], frames)])
+        frames = as_frames(planted(pixels, plant, entry))
+        first = next(frames)
     if encoder == "mjpeg":
         return encode_frame(first, quality)
     return encode_video(first, frames, quality, Fraction(settings[1]))
+
+
+def without_plant(entry: Entry) -> tuple[Entry, str]:
+    """An entry without the last step of its cut, and that step, if it plants a copy. Else the entry and ''."""
+    earlier, _, last = entry.cut.rpartition(",")
+    return (replace(entry, cut=earlier), last) if last in PLANTS else (entry, "")
+
+
+def planted(pixels: np.ndarray, plant: str, entry: Entry) -> np.ndarray:
+    return PLANTS[plant](pixels, seeded(f"{entry.path} {plant}"))
+
+
+def as_frames(pixels: np.ndarray) -> Iterator[av.VideoFrame]:
+    return (av.VideoFrame.from_ndarray(frame, format="rgb24") for frame in pixels)
+
+
+def moving_digits(originals: Sequence[bytes], entry: Entry) -> Iterator[av.VideoFrame]:
+    """The paths seed the motion, so a planted copy moves as its source does."""
+    digits = [np.asarray(Image.open(io.BytesIO(original)).convert("RGB")) for original in originals]
+    return as_frames(bounce(digits, seeded(entry.path)))
 
 
 def steps_of(entry: Entry, allowed: tuple[str, ...]) -> Iterator[tuple[str, str]]:
@@ -62,15 +89,21 @@ def cut_image(original: bytes, entry: Entry, quality: int) -> bytes:
     return output.getvalue()
 
 
-def cut_icon(original: bytes, entry: Entry) -> bytes:
+def cut_icon(original: bytes, entry: Entry, plant: str) -> bytes:
     """A PNG on white: of an image, or of one item of a NumPy array of RGB images with values from 0 to 1."""
-    if steps := dict(steps_of(entry, ("item",))):
+    steps = dict(steps_of(entry, ("item", "shrink")))
+    if "item" in steps:
         pixels = np.load(io.BytesIO(original), allow_pickle=False)[int(steps["item"])]
         image = Image.fromarray(np.rint(255 * pixels).astype(np.uint8))
     else:
         image = Image.open(io.BytesIO(original))
+    image = Image.alpha_composite(Image.new("RGBA", image.size, "white"), image.convert("RGBA")).convert("RGB")
+    if "shrink" in steps:
+        image.thumbnail((int(steps["shrink"]),) * 2, Image.Resampling.LANCZOS, reducing_gap=None)
+    if plant:
+        image = Image.fromarray(planted(np.asarray(image)[None], plant, entry)[0])
     output = io.BytesIO()
-    Image.alpha_composite(Image.new("RGBA", image.size, "white"), image.convert("RGBA")).convert("RGB").save(output, "PNG")
+    image.save(output, "PNG")
     return output.getvalue()
 
 

@@ -40,6 +40,11 @@ class Entry:
         return Path(self.file).name
 
     @property
+    def paths(self) -> list[str]:
+        """The published files. Only a video of moving digits has several."""
+        return self.path.split("|")
+
+    @property
     def is_sample(self) -> bool:
         return self.file.startswith("generated/")
 
