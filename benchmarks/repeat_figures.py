@@ -1,4 +1,4 @@
-"""Fetch the labelled sets, audit them, and print the accuracy table. See docs/how-to/repeat-the-figures.md.
+"""Fetch the labelled sets, audit them, and print the accuracy tables. See docs/how-to/repeat-the-figures.md.
 
 Options after -- go to `vidmem audit`. The exit status is 1 if a file is missing or an audit failed.
 """
@@ -13,15 +13,18 @@ sys.path.insert(0, str(ROOT / "workflow_scripts"))
 
 import pandas as pd
 
-from real_sets.auditing import audits_of, read_matches, run_audit
+from real_sets.auditing import audits_of, read_answer, read_matches, run_audit
 from real_sets.building import build_set
 from real_sets.deriving import Input, derivation_of, inputs_of, needed_files
+from real_sets.domains import DOMAINS, domain_table
 from real_sets.manifest import MANIFESTS, Entry, read_manifest
 from real_sets.repositories import Repositories, find_clones
 from real_sets.scoring import score_samples, source_of
-from real_sets.table import ON_REQUEST, SETS, markdown_table
+from real_sets.table import ON_REQUEST, ROWS, markdown_table
 from vidmem._base.store import save_csv
 from vidmem.errors import VidmemError
+
+SETS = (*dict.fromkeys(row.set_name for row in ROWS), *DOMAINS)
 
 
 def parse_options(words: Sequence[str]) -> argparse.Namespace:
@@ -100,7 +103,11 @@ def measure(name: str, entries: Sequence[Input], options: argparse.Namespace) ->
         if not options.only_count:
             say(f"{audit}: auditing; progress is in {options.work / audit}.log")
             run_audit(audit, files, options.data, options.work, options.audit_options)
-        scored.append(score_samples(files, read_matches(audit, options.work)))
+        samples = score_samples(files, read_matches(audit, options.work))
+        if name in DOMAINS:
+            training_items = sum(not file.is_sample for file in files)
+            samples = samples.assign(audit=audit, answer=read_answer(audit, options.work), training_items=training_items)
+        scored.append(samples)
     if not scored:
         raise VidmemError("training files and samples", "too few for an audit", name, "see the missing files above")
     outcomes = pd.concat(scored, ignore_index=True)
@@ -121,7 +128,8 @@ def main(words: Sequence[str]) -> int:
             except VidmemError as error:
                 say(error)
                 is_complete = False
-        print(markdown_table(options.sets, outcomes, missing))
+        tables = (table(options.sets, outcomes, missing) for table in (markdown_table, domain_table))
+        print("\n\n".join(filter(None, tables)))
     return 0 if is_complete else 1
 
 

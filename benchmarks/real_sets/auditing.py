@@ -1,5 +1,6 @@
 """Audit a set with `vidmem audit`, as a user does, by the library of this clone."""
 
+import json
 import os
 import shutil
 import subprocess
@@ -15,6 +16,7 @@ from vidmem._base.machine.faults import raise_if_machine_fault
 from vidmem.errors import VidmemError
 
 from .deriving import Input
+from .domains import DOMAINS
 
 LIBRARY = Path(__file__).resolve().parents[2] / "workflow_scripts"
 BY_SUBJECT = ("subjects",)
@@ -24,13 +26,21 @@ BY_TRAIT = ("ucf-large",)
 
 
 def audits_of(name: str, entries: Sequence[Input]) -> dict[str, list[Input]]:
-    """The files of each audit of a set, by the audit's name. An audit needs both training files and samples."""
+    """The files of each audit of a set, by the audit's name. An audit needs both training files and samples.
+
+    A domain has one audit of its unseen items, and one that adds the planted copies. True duplicates are in neither.
+    """
     audits = defaultdict(list)
     traits = dict.fromkeys(entry.trait for entry in entries if entry.trait)
     for entry in entries:
         if name in BY_TRAIT:
             for trait in [entry.trait] if entry.trait else traits:
                 audits[f"{name}-{trait}"].append(entry)
+        elif name in DOMAINS:
+            if entry.label != "content":
+                audits[f"{name}-innocent"].append(entry)
+            if entry.trait != "duplicate":
+                audits[f"{name}-planted"].append(entry)
         else:
             subject = entry.name.partition("-")[0]
             audits[f"{name}-{subject}" if name in BY_SUBJECT else name].append(entry)
@@ -66,8 +76,18 @@ def run_audit(name: str, entries: Sequence[Input], data: Path, work: Path, optio
         raise VidmemError("a finished audit", f"exit status {done.returncode}", name, f"read {log}")
 
 
-def read_matches(name: str, work: Path) -> pd.DataFrame:
-    path = work / "results" / name / "tables/matches.csv"
+def result_file(name: str, work: Path, file: str) -> Path:
+    path = work / "results" / name / file
     if not path.is_file():
-        raise VidmemError("the matches of a finished audit", "no such file", str(path), "run without --only-count")
-    return pd.read_csv(path)
+        raise VidmemError("the results of a finished audit", "no such file", str(path), "run without --only-count")
+    return path
+
+
+def read_matches(name: str, work: Path) -> pd.DataFrame:
+    return pd.read_csv(result_file(name, work, "tables/matches.csv"))
+
+
+def read_answer(name: str, work: Path) -> str:
+    """The answer on content, for the only model of an audit."""
+    (model,) = json.loads(result_file(name, work, "verdict.json").read_bytes())["outcome"]["models"].values()
+    return model["content"]

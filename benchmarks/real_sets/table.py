@@ -1,4 +1,4 @@
-"""The table of docs/reference/accuracy.md, in Markdown, from the outcomes of the samples."""
+"""The first table of docs/reference/accuracy.md, in Markdown, from the outcomes of the samples."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -52,7 +52,6 @@ ROWS = (
     Row("look-alikes", "motion of similar actions and camera moves", "motion"),
     Row("webvid-watermark", "motion of the samples with a watermark", "motion"),
 )
-SETS = tuple(dict.fromkeys(row.set_name for row in ROWS))
 ON_REQUEST = ("ucf-large", "ucf-renamed")
 """Sets that have a thousand videos, and are audited only if they are named."""
 COLUMNS = TESTS["content"]
@@ -85,11 +84,18 @@ def cells_of(row: Row, outcomes: pd.DataFrame | None) -> list[str]:
     return [count(copies[test], "found") for test in COLUMNS] + [count(negatives[test], "false positive") for test in COLUMNS]
 
 
+def set_cell(name: str, missing: Mapping[str, int]) -> str:
+    return f"`{name}` **(files missing: {missing[name]})**" if missing.get(name) else f"`{name}`"
+
+
+def markdown(header: Sequence[str], rows: Sequence[Sequence[str]]) -> str:
+    """A table, or '' if it has no rows."""
+    lines = [header, ["---"] * len(header), *rows] if rows else []
+    return "\n".join(f"| {' | '.join(cells)} |" for cells in lines)
+
+
 def markdown_table(names: Sequence[str], outcomes: Mapping[str, pd.DataFrame], missing: Mapping[str, int]) -> str:
     """The rows of the named sets, from each set's outcomes, if it has any, and its number of missing files."""
-    lines = [[*HEADER], ["---"] * len(HEADER)]
-    for row in ROWS:
-        if row.set_name in names:
-            note = f" **(files missing: {missing[row.set_name]})**" if missing.get(row.set_name) else ""
-            lines.append([row.title, f"`{row.set_name}`{note}", *cells_of(row, outcomes.get(row.set_name))])
-    return "\n".join(f"| {' | '.join(cells)} |" for cells in lines)
+    named = [row for row in ROWS if row.set_name in names]
+    rows = [[row.title, set_cell(row.set_name, missing), *cells_of(row, outcomes.get(row.set_name))] for row in named]
+    return markdown(HEADER, rows)

@@ -1,6 +1,7 @@
 """benchmarks/repeat_figures.py, on a tiny git repository that stands for GitHub."""
 
 import io
+import json
 import shutil
 import subprocess
 from dataclasses import asdict, replace
@@ -18,11 +19,13 @@ from real_sets import auditing
 from real_sets.building import build_set
 from real_sets.cutting import cut_file, encode_video
 from real_sets.deriving import DERIVED, derivation_of, inputs_of, needed_files
+from real_sets.domains import DOMAINS
 from real_sets.manifest import MANIFESTS, Entry, read_manifest
 from real_sets.repositories import LFS_POINTER, Repositories, find_clones, has_object
 from real_sets.reposting import EDITS, repost
 from real_sets.scoring import score_samples
-from real_sets.table import SETS, markdown_table
+from real_sets.table import markdown_table
+from repeat_figures import SETS
 from vidmem.errors import VidmemError
 
 FIGURE = "a figure (1); $x.png"
@@ -69,8 +72,14 @@ def test_every_set_has_a_valid_manifest_and_its_caveats():
     for name in set(SETS) - set(DERIVED):
         listed = read_manifest(MANIFESTS / f"{name}.csv")
         audits = auditing.audits_of(name, listed)
-        assert len(audits) == {"subjects": 8, "ucf-large": 3}.get(name, 1)
-        assert sum(map(len, audits.values())) == len(listed) + 2 * 1054 * (name == "ucf-large")
+        if name in DOMAINS:
+            assert audits == {
+                f"{name}-innocent": [entry for entry in listed if entry.label in ("training", "none")],
+                f"{name}-planted": [entry for entry in listed if entry.trait != "duplicate"],
+            }
+        else:
+            assert len(audits) == {"subjects": 8, "ucf-large": 3}.get(name, 1)
+            assert sum(map(len, audits.values())) == len(listed) + 2 * 1054 * (name == "ucf-large")
         assert f"\n## {name}\n" in (MANIFESTS.parent / "README.md").read_text()
 
 
@@ -116,6 +125,8 @@ def test_a_clone_of_any_name_replaces_the_server(tmp_path, entries, options):
     ("change", "reason"),
     [
         ({"path": "absent.png"}, "no such file"),
+        ({"path": "b.png|absent.png", "cut": "bounce", "encoding": "h264:20:8"}, "no such file"),
+        ({"cut": "plant=other", "encoding": "png"}, "one of the steps"),
         ({"path": "large.png"}, "Git LFS"),
         ({"path": "damaged.png"}, "cannot be cut"),
         ({"repository": "owner/deleted"}, "owner/deleted"),
@@ -254,3 +265,84 @@ def test_a_duplicated_set_needs_only_its_base(tmp_path, entries, online, monkeyp
     (tmp_path / "sets/ucf" / TRAINING.file).write_text("no image")
     assert repeat_figures.main([*words, "--only-audit"]) == 1
     assert "a readable file" in capsys.readouterr().err
+
+
+def frames_of(content: bytes) -> np.ndarray:
+    with av.open(io.BytesIO(content)) as video:
+        return np.array([frame.to_ndarray(format="rgb24") for frame in video.decode(video=0)], float)
+
+
+@pytest.mark.parametrize(
+    ("cut", "encoding", "plant"),
+    [("shrink=32", "png", "jitter"), ("fps=5", "h264:10:5", "jitter"), ("fps=5", "h264:10:5", "drift")],
+)
+def test_a_planted_copy_is_seeded_and_close_to_its_source(cut, encoding, plant):
+    first, *others = (Image.radial_gradient("L").resize((64, 48)).rotate(9 * number) for number in range(6))
+    gif = io.BytesIO()
+    first.save(gif, "GIF", save_all=True, append_images=others, duration=100)
+    source = replace(SAMPLE, cut=cut, encoding=encoding)
+    copy = replace(source, cut=f"{cut},plant={plant}")
+    content = cut_file(gif.getvalue(), copy)
+    assert content == cut_file(gif.getvalue(), copy)
+    assert content != cut_file(gif.getvalue(), replace(copy, path="other.gif"))
+    planted, original = frames_of(content), frames_of(cut_file(gif.getvalue(), source))
+    assert planted.shape == original.shape == ((1, 24, 32, 3) if encoding == "png" else (3, 48, 64, 3))
+    assert 2 < np.abs(planted - original).mean() < 25
+
+
+def test_both_digits_move_and_a_planted_copy_moves_alike(tmp_path, entries, online):
+    source = replace(entries[0], file="training/a.mp4", path="b.png|unused.png", cut="bounce", encoding="h264:10:10")
+    copy = replace(source, file="generated/b.mp4", cut="bounce,plant=jitter")
+    other = replace(source, file="generated/c.mp4", path="unused.png|b.png")
+    assert build_set([source, copy, other], tmp_path / "set", online) == {}
+    original, planted, unseen = (frames_of((tmp_path / "set" / entry.file).read_bytes()) for entry in (source, copy, other))
+    assert original.shape == (20, 64, 64, 3)
+    for channel in (1, 2):
+        is_covered = original[..., channel] > 64
+        np.testing.assert_allclose(is_covered.sum(axis=(1, 2)), 32 * 32, rtol=0.1)
+        assert (is_covered != is_covered[0]).mean() > 0.05
+    assert np.abs(planted - original).mean() < np.abs(unseen - original).mean() / 2
+
+
+@pytest.mark.parametrize("name", DOMAINS)
+def test_a_planted_copy_is_cut_from_its_source_and_an_unseen_item_from_none(name):
+    listed = read_manifest(MANIFESTS / f"{name}.csv")
+    sources = {entry.path: entry.name for entry in listed if not entry.is_sample}
+    samples = [entry for entry in listed if entry.is_sample and entry.trait != "duplicate"]
+    assert [sources.get(sample.path, "") for sample in samples] == [sample.source for sample in samples]
+
+
+def test_a_domain_is_counted_in_two_audits_without_its_duplicate(tmp_path, entries, online, monkeypatch, capsys):
+    training, copy = entries
+    take = replace(copy, file="generated/take.jpg", label="none", source="", trait="other-take")
+    stranger = replace(take, file="generated/new.jpg", trait="new-person")
+    duplicate = replace(copy, file="generated/same.jpg", trait="duplicate")
+    listed = [training, stranger, take, duplicate, copy, replace(copy, file="generated/wrong.jpg")]
+    save_manifest(tmp_path / "cctv.csv", listed)
+    results = {
+        "innocent": ("inconclusive", ["take.jpg,a.jpg,True,True", "new.jpg,a.jpg,False,False"]),
+        "planted": ("memorized", ["take.jpg,a.jpg,False,False", "b.jpg,a.jpg,True,False", "wrong.jpg,z.jpg,True,False"]),
+    }
+    for audit, (answer, rows) in results.items():
+        folder = tmp_path / f"cctv-{audit}"
+        (folder / "tables").mkdir(parents=True)
+        lines = ["kind,score,generated_file,training_file,memorized,verified", *(f"content,1,{row}" for row in rows)]
+        (folder / "tables/matches.csv").write_text("\n".join(lines))
+        (folder / "verdict.json").write_text(json.dumps({"outcome": {"models": {"generated": {"content": answer}}}}))
+    (tmp_path / "vidmem.py").write_text("import shutil, sys\nshutil.copytree(f'../{sys.argv[-1]}', f'results/{sys.argv[-1]}')")
+    monkeypatch.setattr(repeat_figures, "MANIFESTS", tmp_path)
+    monkeypatch.setattr(auditing, "LIBRARY", tmp_path)
+    words = ["cctv", "--data", str(tmp_path / "sets"), "--work", str(tmp_path / "work"), "--server", online.server]
+    for step in ([], ["--only-count"]):
+        assert repeat_figures.main([*words, *step]) == 0
+        header, _, row = capsys.readouterr().out.splitlines()
+        assert header.startswith("| domain |")
+        assert row.endswith(
+            "| 1 | inconclusive | 1 of 1 other takes, 0 of 1 new people "
+            "| memorized | 1 of 2 (1 more with a wrong source) | 0 of 2 |"
+        )
+    audited = {audit: {file.stem for file in tmp_path.glob(f"work/inputs/cctv-{audit}/generated/*")} for audit in results}
+    assert audited == {"innocent": {"take", "new"}, "planted": {"take", "new", "b", "wrong"}}
+    (tmp_path / "work/results/cctv-planted/verdict.json").unlink()
+    assert repeat_figures.main([*words, "--only-count"]) == 1
+    assert "not measured" in capsys.readouterr().out
