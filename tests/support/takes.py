@@ -44,7 +44,7 @@ def sentence(seed, count=60):
 
 
 def repetition(seed, count=60):
-    """An exercise, uint8 [count, SIDE, SIDE, 3]. The figure goes down and up alike in every take, with its limbs a little off."""
+    """An exercise, uint8 [count, SIDE, SIDE, 3]. A figure goes down and up alike in every take, its limbs a little off."""
     stream = np.random.default_rng(seed)
     room = photograph("coffee", SIDE)
     figure = np.dstack([photograph(side=SIDE), 255 * (_near(48, 34, 18) > 0.5)]).astype(np.uint8)

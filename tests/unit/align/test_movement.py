@@ -30,8 +30,11 @@ def swaying(stream, limb_errors):
     """16 frames in which the halves of a texture sway against each other, each off by its errors in pixels, float [16]."""
     scene = texture(stream, 48, 48)
     sways = 3 * np.sin(np.arange(16) / 2.2) + 0.2 * np.arange(16)
-    frames = [np.hstack([shift(scene[:, :24], (y, 0), mode="reflect"), shift(scene[:, 24:], (-y, 0), mode="reflect")]) for y in sways + limb_errors]  # fmt: skip
-    return np.stack(frames)
+    left, right = (
+        np.stack([shift(half, (sign * sway, 0), mode="reflect") for sway in sways + limb_errors])
+        for half, sign in ((scene[:, :24], 1), (scene[:, 24:], -1))
+    )
+    return np.dstack([left, right])
 
 
 def matched(sample, source):

@@ -122,7 +122,7 @@ def _place_in_frame(view: View) -> Place:
 
 
 def _span_by_frames(one: Features, other: Features) -> Span | None:
-    """All seconds in which two videos run, if they have the same frames where they move, and are one picture at several moments.
+    """All seconds in which two videos run, if they have the same frames, and are one picture at several moments.
 
     This finds the cuts that did not align, because they are also cropped, have bold lettering, or lie within a mock-up.
     """

@@ -42,7 +42,7 @@ def has_same_frames(frames: FrameMatch, max_differing: float = MAX_NEAR_DIFFERIN
 def compare_with_takes(pair: Pair, score: float, rivals: Iterable[Rival], second_look: SecondLook) -> RivalComparison:
     """Compare a moving sample that agrees with its source with one rival after another.
 
-    The source beats a rival by its lead in evidence, or by having the sample's very frames, and having them clearly more closely.
+    The source beats a rival by its lead in evidence, or by having the sample's very frames, clearly more closely.
     A rival with the frames of the source is its duplicate.
     """
     duplicates = []

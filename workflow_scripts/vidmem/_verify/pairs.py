@@ -145,7 +145,8 @@ class Pair:
     @property
     def change_evidence(self) -> float:
         """The evidence of two moving videos of one scene; 0 for any other pair."""
-        return self.evidence if self.are_videos and self.overlay.shows_one_scene and self.change else 0.0
+        moves = self.are_videos and self.overlay.shows_one_scene and self.change
+        return self.evidence if moves and not self.is_recoloured else 0.0
 
     @property
     def frames(self) -> tuple[Frames, Frames]:

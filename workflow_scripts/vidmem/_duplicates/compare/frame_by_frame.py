@@ -68,7 +68,7 @@ def frames_in_files(pair: Pair) -> FrameMatch:
     sample, source = pair.sample.recording, pair.source.recording
     closest = _closest_frame(pair)
     view = closest.view
-    if not view.is_broad:
+    if not view.is_broad or view.is_recoloured:
         return FrameMatch()
     seconds = np.array(pair.sample.span) / sample.fps
     drawn = _stored(sample, [(seconds[0] + seconds[-1]) / 2], np.ptp(seconds) / 2, view.sample, view, np.eye(2, 3))
