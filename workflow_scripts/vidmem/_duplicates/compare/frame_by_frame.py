@@ -18,7 +18,7 @@ from ..._align.overlays import EQUAL_CORRELATION
 from ..._align.speed import fitted_line
 from ..._align.thumbnails import Thumbnail
 from ..._datasets.recording import Recording
-from ..._verify.agreement import MIN_REDRAWN_SCORE
+from ..._verify.agreement import MIN_REDRAWN_SCORE, pixels_agree
 from ..._verify.moments import Moment, on_grid
 from ..._verify.pairs import Pair
 from .same_frames import FRAME_REACH_S, SIDE, SameFrame, frames_around, same_frames
@@ -58,7 +58,7 @@ def _may_have_same_frames(pair: Pair) -> bool:
     sample, source = pair.frames
     fps = pair.sample.recording.fps
     is_slow_motion = _likeness(sample, MIN_SLOW_MOTION_STEP) > _likeness(source, 1)
-    if pair.evidence >= MIN_ROUGH_CORRELATION or is_slow_motion or _is_time_lapse(pair):
+    if pixels_agree(pair) or is_slow_motion or _is_time_lapse(pair):
         return True
     return rough_correlation(sample, source, pair.sample.frame / fps, fps) >= MIN_ROUGH_CORRELATION
 
