@@ -472,9 +472,13 @@ $defs:
       reason: {type: string, minLength: 1, description: "Why the answer is this one, and which seconds were not compared."}
       text: {type: string, description: "Why the answer is this one, as the terminal, the page and the statement say it."}
       remedy: {type: string, description: What would settle an inconclusive answer.}
-      bound: {$ref: "#/$defs/share", description: The highest memorization rate that could have gone unnoticed.}
+      bound:
+        $ref: "#/$defs/share"
+        description: The highest memorization rate that could have gone unnoticed, at the measured `recall`. 1 rules out no rate.
       recall:
-        description: Edited copies of training videos that the search finds at this threshold. Only motion has this key.
+        description: >-
+          The search finds `found` of n edited copies of training videos at this threshold, or by content passes them on to
+          verification. n is 0 if recall was not measured.
         type: object
         additionalProperties: false
         required: [found, n]

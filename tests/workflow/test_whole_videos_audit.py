@@ -75,6 +75,14 @@ def test_full_coverage_is_stated_in_the_report_only(vidmem):
         assert "Compared: 21 of 21 s of the training videos and 11 of 11 s of the samples." in text
 
 
+def test_every_kind_states_the_recall_of_its_self_test(vidmem):
+    model = verdict_of(vidmem, "made")
+    assert 0 < model["content"]["recall"]["found"] <= model["content"]["recall"]["n"]
+    assert model["motion"]["recall"]["n"] > 0
+    early = json.loads((vidmem.folder / "results/made/content.json").read_text())
+    assert next(iter(early["models"].values()))["content"]["recall"] == {"found": 0, "n": 0}
+
+
 def test_the_page_has_timelines_and_no_pixels_of_the_videos_are_stored(vidmem):
     page = (vidmem.folder / "results/made/report.html").read_text()
     assert (page.count('<details class="timeline">'), "<img src=x" in page) == (2, False)

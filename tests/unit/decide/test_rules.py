@@ -14,6 +14,7 @@ from vidmem._base.statistics import IntervalRule
 from vidmem._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, WORDS
 from vidmem._decide.copy_test import Copies
 from vidmem._decide.evidence import MEMORIZED, Evidence
+from vidmem._decide.recall import Recall
 from vidmem._decide.rules import RULES, Circumstances, answer, nothing_found
 from vidmem._decide.samples import Searched, sample_findings
 from vidmem._decide.table import FROM_HELD_OUT, FROM_TRAINING, findings_from, with_motion_of_copies
@@ -104,11 +105,41 @@ def test_a_rate_below_the_baseline_does_not_tighten_the_bound():
 
 
 def test_no_evidence_states_its_bound_and_a_missed_margin_the_samples_that_it_needs():
-    assert (
-        answer_on(rows_of(10)).grounds.reason == "no copy was found in 10 samples; a rate above 26 % would have been detected"
-    )
+    reason = answer_on(rows_of(10), recall=Recall(4, 4)).grounds.reason
+    assert reason == "no copy was found in 10 samples; a rate above 26 % would have been detected"
     assert answer_on(rows_of(10), margin=0.1).grounds.remedy == "About 29 samples would settle it."
     assert [answer_on(rows_of(total), margin=0.1).word for total in (28, 29)] == [INCONCLUSIVE, NO_EVIDENCE]
+
+
+@pytest.mark.parametrize("kind", ["content", "motion", "regions"])
+def test_the_bound_allows_for_the_recall_and_the_answer_stays(kind):
+    samples, real = rows_of(40, kind, flagged=1), held_out(60, kind=kind, flagged=2)
+    recalls = [Recall(), Recall(4, 4), Recall(2, 4), Recall(1, 40), Recall(0, 4)]
+    answers = [answer_on(samples, real, kind, recall=recall) for recall in recalls]
+    assert {found.word for found in answers} == {NO_EVIDENCE}
+    unmeasured, full, half, hardly_any, none = (found.grounds for found in answers)
+    assert (unmeasured.bound, half.bound, hardly_any.bound, none.bound) == (full.bound, 2 * full.bound, 1, 1)
+    assert unmeasured.reason == f"{full.reason} if the search finds every copy (recall not measured)"
+    assert hardly_any.reason.endswith("; no rate is ruled out by this few samples")
+    assert none.reason.endswith("; no rate is ruled out, because the search failed its self-test")
+
+
+@pytest.mark.parametrize("recall", [Recall(4, 4), Recall(3, 4), Recall(1, 4)])
+def test_copies_at_the_rate_of_the_bound_are_missed_as_seldom_as_the_level_allows(recall):
+    bound = answer_on(rows_of(50), recall=recall).grounds.bound
+    assert scipy.stats.binom.pmf(0, 50, bound * recall.found / recall.n) == pytest.approx(0.05)
+
+
+@pytest.mark.parametrize("kind", ["content", "motion"])
+def test_the_samples_that_a_margin_needs_allow_for_the_recall(kind):
+    def with_margin(n_samples, recall):
+        return answer_on(rows_of(n_samples, kind), held_out(n_samples, kind=kind), kind, margin=0.1, recall=recall)
+
+    full, half = (int(with_margin(10, Recall(found, 4)).grounds.remedy.split()[1]) for found in (4, 2))
+    assert [with_margin(total, Recall(2, 4)).word for total in (full, half)] == [INCONCLUSIVE, NO_EVIDENCE]
+    blind = with_margin(100, Recall(0, 4))
+    assert (blind.rule, blind.grounds.bound) == ("margin_missed", 1)
+    assert blind.grounds.remedy.startswith("No number of samples would settle it")
 
 
 @pytest.mark.parametrize(

@@ -10,6 +10,7 @@ import pytest
 from trained_runs import REAL, samples_of
 from vidmem._cli.arguments import parse
 from vidmem._decide.checkpoints import TrainingRun, judge_checkpoints
+from vidmem._decide.recall import Recall
 from vidmem._report.checkpoint_answer import RunAnswer
 from vidmem._report.checkpoint_samples import samples_by_run
 from vidmem._report.checkpoints import checkpoints_table, data_options_of
@@ -110,7 +111,10 @@ def test_a_memorized_sample_that_may_be_chance_is_told_but_rejects_no_checkpoint
         ({1: "..."}, {"n_abandoned": 3, "n_abandoned_copies": 2}, "3 samples of the abandoned steps"),
         ({1: "A.."}, {"may_be_conditioned": True}, "--first-frames"),
         ({1: "+++"}, {"is_conditioned": True}, "is not tested"),
-        ({1: "..."}, {}, "With 3 samples, a copy rate of up to 64 % at step 1 could go unnoticed"),
+        ({1: "..."}, {}, "With 3 samples, a copy rate of up to 64 % at step 1 could go unnoticed, or a higher one"),
+        ({1: "..."}, {"recall": Recall(4, 4)}, "a copy rate of up to 64 % at step 1 could go unnoticed."),
+        ({1: "..."}, {"recall": Recall(3, 4)}, "a copy rate of up to 85 % at step 1 could go unnoticed."),
+        ({1: "..."}, {"recall": Recall(0, 4)}, "any rate of copies at step 1 could go unnoticed."),
         ({1: "..."}, {}, "overtraining, lost prompts and quality are not measured"),
         ({1: "..?"}, {}, "1 sample could not be compared, at step 1"),
         (

@@ -23,7 +23,7 @@ MODEL = {
                 "worst": [{"generated": "p-1", "training": "t-2", "score": 0.9648, "memorised": True}]},
     "motion": {"share": 0.031, "low": 0.011, "high": 0.088, "answer": NO_EVIDENCE, "reason": "so", "n_scored": 87,
                "held_out": FLOOR | {"share": 0.1}, "definition": {"metric": "wofs_k", "threshold": 0.5}, "tries": 2,
-               "text": "Few match.", "bound": 0.061, "worst": []},
+               "text": "Few match.", "bound": 0.061, "recall": {"found": 4, "n": 4}, "worst": []},
 }  # fmt: skip
 
 
@@ -41,6 +41,23 @@ def with_copies(label):
     return changed(
         label=label, content={"worst": worst, "verified": {"n": 34, "of": 96, "training": [["t-2"]], "stills": False}}
     )
+
+
+@pytest.mark.parametrize(
+    ("found", "n", "bound", "sentence", "cell"),
+    [
+        (0, 0, 0.2, "detected if the search finds every copy (recall not measured).", "20 % (recall not measured)"),
+        (0, 4, 1.0, "motion; no rate is ruled out, because the search failed its self-test.", "no rate is ruled out"),
+        (0, 4, 0.2, "motion; no rate is ruled out, because", "no rate is ruled out"),  # as releases stated it
+        (2, 4, 1.0, "motion; no rate is ruled out by this few samples.", "no rate is ruled out"),
+    ],
+)
+def test_no_rate_is_claimed_beyond_the_measured_recall(found, n, bound, sentence, cell):
+    model = changed(motion={"recall": {"found": found, "n": n}, "bound": bound})
+    alone, table = (" ".join(" ".join(summary_lines([model] * count, 0.95)).split()) for count in (1, 2))
+    assert sentence in alone
+    assert cell in table
+    assert ("its rate is below" in table) == (n == 0)
 
 
 def test_the_answer_comes_first_then_five_copies_then_all_that_was_left_out():
@@ -184,7 +201,7 @@ def test_a_statement_says_what_the_numbers_carry_and_names_stay_text():
         "inconclusive on whether the model has memorized motion from its training data.** There are too few clips to tell."
         in text
     )
-    assert "found 139 of 140 by content." in text
+    assert "flagged 139 of 140 by content." in text
     assert "the rate flagged by content may be at most 10 %" in text
 
 

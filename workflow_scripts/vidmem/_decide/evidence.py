@@ -110,8 +110,8 @@ class Comparison:
         return self.excess is not None and self.excess.low > 0
 
     @property
-    def bound(self) -> float:
-        """The highest memorization rate that could have gone unnoticed, 0 to 1.
+    def upper_limit(self) -> float:
+        """The upper confidence limit of the rate of samples that are memorized and flagged, 0 to 1.
 
         Memorized samples may hide among the false positives, so the excess is divided by the fraction of real items that are
         not flagged. A rate below the baseline counts as equal to it: samples may simply have fewer false positives.

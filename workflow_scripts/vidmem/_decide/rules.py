@@ -10,10 +10,11 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from typing import NamedTuple
 
-from .._base.text import percent, percent_up, some
+from .._base.text import percent, some
 from .answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, AnswerRule, enough_clips
 from .copy_test import Copies
 from .evidence import FLAGGED_PROMPTS, SCENE_MATCHES, Comparison, Evidence, Rate
+from .recall import NO_SELF_TEST, Recall
 from .table import COMMON_SCENE
 
 SUSPICION_LEVEL = 0.1
@@ -38,6 +39,7 @@ class Circumstances:
         benchmark: the metric's false positives in our benchmark, for a corpus that is too small to have its own baseline.
         training_noun: 'video' or 'image'.
         is_content_memorized: whether that is the answer on content, for the answer on motion.
+        recall: what the search by this kind finds of the audit's edited copies.
     """
 
     why_undefined: str = ""
@@ -49,6 +51,7 @@ class Circumstances:
     benchmark: Rate | None = None
     training_noun: str = "video"
     is_content_memorized: bool = False
+    recall: Recall = NO_SELF_TEST
 
 
 class Grounds(NamedTuple):
@@ -81,7 +84,7 @@ def answer(evidence: Evidence, circumstances: Circumstances) -> Answer:
         grounds = rule(evidence, circumstances)
         if grounds:
             return Answer(word, rule.__name__, grounds)
-    return Answer(NO_EVIDENCE, nothing_found.__name__, nothing_found(evidence))
+    return Answer(NO_EVIDENCE, nothing_found.__name__, nothing_found(evidence, circumstances))
 
 
 def no_score(evidence: Evidence, circumstances: Circumstances) -> Grounds | None:
@@ -296,9 +299,12 @@ def frequent_matches(evidence: Evidence, _: Circumstances) -> Grounds | None:
 
 
 def no_bound(evidence: Evidence, _: Circumstances) -> Grounds | None:
-    """Samples are flagged, and the audit would not have shown even a very high memorization rate."""
+    """Samples are flagged, and even a very high memorization rate could hide among them.
+
+    The recall does not count here: a weak search makes the flagged samples no more suspect.
+    """
     for comparison in evidence.flagged[:1]:
-        if comparison.rate.count and comparison.baseline and _bound(evidence) > MAX_USEFUL_BOUND:
+        if comparison.rate.count and comparison.baseline and _upper_limit(evidence) > MAX_USEFUL_BOUND:
             real = f"{comparison.baseline.count:,} of {some(comparison.baseline.n, 'real item')}"
             remedy = "Look at these pairs in the report, or audit more samples."
             if 2 * comparison.baseline.count > comparison.baseline.n:
@@ -310,16 +316,17 @@ def no_bound(evidence: Evidence, _: Circumstances) -> Grounds | None:
 def margin_missed(evidence: Evidence, circumstances: Circumstances) -> Grounds | None:
     """The user has stated a memorization rate to rule out, and the bound is higher."""
     margin = circumstances.margin
-    grounds = nothing_found(evidence)
+    grounds = nothing_found(evidence, circumstances)
     if margin is None or grounds.bound is None or grounds.bound < margin:
         return None
     reason = f"{grounds.reason}, but you asked to rule out {percent(margin)}"
-    return grounds._replace(reason=reason, remedy=_data_needed(evidence, margin))
+    return grounds._replace(reason=reason, remedy=_data_needed(evidence, margin, circumstances.recall))
 
 
-def nothing_found(evidence: Evidence) -> Grounds:
+def nothing_found(evidence: Evidence, circumstances: Circumstances) -> Grounds:
     """No rule applies: there is no evidence of memorization, within a bound."""
-    bound = _bound(evidence)
+    recall = circumstances.recall
+    bound = recall.bound(_upper_limit(evidence))
     if evidence.goes_by_memorized:
         comparison = evidence.rate_of_copies(evidence.samples)
         found = f"no copy was found in {some(len(evidence.samples), 'sample')}"
@@ -331,10 +338,9 @@ def nothing_found(evidence: Evidence) -> Grounds:
         if comparison.rate.count and comparison.baseline:
             found += f", against {comparison.baseline.count:,} of {some(comparison.baseline.n, 'real item')}"
             found += ", so that may be chance"
-    reason = f"{found}; a rate above {percent_up(bound)} would have been detected"
+    reason = f"{found}; {recall.bound_in_words(bound)}"
     if evidence.samples["memorized"].any():
-        reason = f"{found}; a rate of copies above {percent_up(bound)} would have been detected. "
-        reason += _too_few_in_words(evidence)
+        reason = f"{found}; {recall.bound_in_words(bound, 'a rate of copies')}. {_too_few_in_words(evidence)}"
     return Grounds(reason, comparison, bound)
 
 
@@ -367,28 +373,31 @@ def _unit(evidence: Evidence) -> str:
     return "sample" if evidence.n_prompts == len(evidence.samples) else "prompt"
 
 
-def _bound(evidence: Evidence) -> float:
-    """The highest rate that could have gone unnoticed, 0 to 1.
+def _upper_limit(evidence: Evidence) -> float:
+    """The upper confidence limit of the rate of memorized samples that the search finds, 0 to 1.
 
     It is a rate of copies if each sample is judged by itself. Otherwise it is one of flagged samples beyond the baseline.
     """
     if evidence.goes_by_memorized:
         return Copies(0, evidence.n_prompts).bound(evidence.interval.level)  # the samples of a prompt are not independent
-    return min(comparison.bound for comparison in evidence.flagged)
+    return min(comparison.upper_limit for comparison in evidence.flagged)
 
 
-def _data_needed(evidence: Evidence, margin: float) -> str:
-    """How much data would bring the bound below a margin, if the rates stayed as they are."""
+def _data_needed(evidence: Evidence, margin: float, recall: Recall) -> str:
+    """How much data would bring the bound below a margin, if the rates and the recall stayed as they are."""
+    if not recall.rate:
+        return "No number of samples would settle it: lower the threshold, test more controls, or remove answer.margin."
+    limit = margin * recall.rate
     rate = evidence.flagged[0].rate
     baseline = evidence.flagged[0].baseline
-    if 0 < margin < 1 and (evidence.goes_by_memorized or not baseline):
+    if 0 < limit < 1 and (evidence.goes_by_memorized or not baseline):
         level = evidence.interval.level
         if not evidence.goes_by_memorized:  # the bound is then the end of a two-sided interval
             level = (1 + level) / 2
-        n_samples = math.ceil(math.log(1 - level) / math.log(1 - margin))
+        n_samples = math.ceil(math.log(1 - level) / math.log(1 - limit))
         return f"About {n_samples:,} {_unit(evidence)}s would settle it."
     if baseline:
-        rule = AnswerRule(margin, missing=0.0)
+        rule = AnswerRule(limit, missing=0.0)
         needed = enough_clips((rate.count, rate.n), (baseline.count, baseline.n), 1, rule, evidence.interval)
         if needed:
             n_samples, n_held_out = needed

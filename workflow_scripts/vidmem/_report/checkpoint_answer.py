@@ -15,9 +15,10 @@ from .._datasets.trainers.conventions import TENSORBOARD
 from .._decide.answers import INCONCLUSIVE, REPLAYS, UNDEFINED
 from .._decide.checkpoints import Checkpoint, TrainingRun
 from .._decide.evidence import Copies
+from .._decide.recall import NO_SELF_TEST, RECALL_NOT_MEASURED, Recall
 
 SETTLING_SAMPLES = 60
-"""Samples to generate with a checkpoint. If none of them is a copy, the rate is under 5 %, with a confidence of 95 %."""
+"""Samples to generate with a checkpoint. Without a copy among them, the bound is 5 % at full recall and a level of 95 %."""
 MAX_NAMED_ITEMS = 3
 NOT_MEASURED = "This is no recommendation: overtraining, lost prompts and quality are not measured."
 """The first note on every training run. It is shown once, beside the answers."""
@@ -41,6 +42,7 @@ class RunAnswer:
         may_be_conditioned: whether the samples of all steps look as if it was, although nobody has named any.
         n_unnamed, n_unnamed_copies: the compared samples whose names state no step, and the copies among them.
         n_abandoned, n_abandoned_copies: the same for the samples of this run that a rollback has left behind.
+        recall: that of the search by content.
     """
 
     training: TrainingRun
@@ -60,6 +62,7 @@ class RunAnswer:
     n_unnamed_copies: int = 0
     n_abandoned: int = 0
     n_abandoned_copies: int = 0
+    recall: Recall = NO_SELF_TEST
 
     def number(self, checkpoint: Checkpoint) -> int:
         """Its step or its epoch, whichever the run counts in."""
@@ -234,10 +237,15 @@ class RunAnswer:
         chosen = self.training.chosen
         if not chosen:
             return
-        bound = Copies(0, chosen.compared).bound(1 - self.training.significance)
+        bound = self.recall.bound(Copies(0, chosen.compared).bound(1 - self.training.significance))
         rate = percent(math.ceil(100 * bound) / 100)
         what = "a rate of other copies" if chosen.copies else "a copy rate"
-        note = f"With {some(chosen.compared, 'sample')}, {what} of up to {rate} at {self.label(chosen)} could go unnoticed."
+        unnoticed = f"{what} of up to {rate} at {self.label(chosen)} could go unnoticed"
+        if not self.recall.rules_out(bound):
+            unnoticed = f"any rate of copies at {self.label(chosen)} could go unnoticed"
+        elif not self.recall.n:
+            unnoticed += f", or a higher one if the search misses copies ({RECALL_NOT_MEASURED})"
+        note = f"With {some(chosen.compared, 'sample')}, {unnoticed}."
         if self.command():
             note += f" To test that {self.unit}, generate {SETTLING_SAMPLES} samples from your training captions, and run:"
         yield note

@@ -15,6 +15,7 @@ from .._datasets.items.item import readable
 from .._datasets.trainers.checkpoint_files import Checkpoint
 from .._decide.answers import REPLAYS
 from .._decide.checkpoints import TrainingRun, judge_checkpoints, real_similarities
+from .._decide.recall import Recall
 from .._decide.results import Results
 from .._decide.table import counted_rows, scored_rows
 from .._metrics.registry import KINDS
@@ -116,6 +117,7 @@ def _answers(samples: TrainerSamples, run: Results, model: str, pooled: Mapping[
             excused=sorted(training_file(provenance[item])[0] or item for item in excused),
             data_options=data_options_of(run, settings),
             may_be_conditioned="first_frame_matches" in pooled,
+            recall=Recall.stated_in(pooled["content"]),
         )
         yield name, answer
 

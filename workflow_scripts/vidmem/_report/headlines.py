@@ -9,6 +9,7 @@ from typing import Any
 from .._base.text import on_one_line, percent, percent_up, sentence, some
 from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, WORDS, cause_of
 from .._decide.evidence import FLAGGED_PROMPTS, MEMORIZED
+from .._decide.recall import RECALL_NOT_MEASURED, Recall
 from .._metrics.registry import KINDS, REGIONS
 from .notes import SAMPLE_LISTS, Model, n_listed
 from .outcome import leading_answer
@@ -103,7 +104,7 @@ def _further_answer(kind: str, found: Mapping[str, Any]) -> str:
     if found["answer"] != NO_EVIDENCE:
         return f"The answer on {kind} is {WORDS[found['answer']]}. {_finding(found)}"
     if "bound" in found and not found.get("rests_on", {}).get("count"):
-        return f"No sample matches by {kind}; a rate above {percent_up(found['bound'])} would have been detected."
+        return f"No sample matches by {kind}; {Recall.stated_in(found).bound_in_words(found['bound'])}."
     return _finding(found)
 
 
@@ -142,5 +143,9 @@ def _cell(found: Mapping[str, Any], kind: str) -> list[str]:
         unit = "prompt" if rate["counts"] == FLAGGED_PROMPTS else "moving sample" if kind == "motion" else "sample"
         return [f"{word}, {percent(rate['rate'])}", f"  {rate['count']:,} of {some(rate['n'], unit)}"]
     if found["answer"] == NO_EVIDENCE and "bound" in found:
-        return [word, f"  its rate is below {percent_up(found['bound'])}"]
+        recall = Recall.stated_in(found)
+        if not recall.rules_out(found["bound"]):
+            return [word, "  no rate is ruled out"]
+        lines = [word, f"  its rate is below {percent_up(found['bound'])}"]
+        return lines if recall.n else [*lines, f"  ({RECALL_NOT_MEASURED})"]
     return [word]

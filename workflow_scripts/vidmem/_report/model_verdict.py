@@ -17,13 +17,15 @@ from .._config.audit import CALIBRATED, is_prompted
 from .._config.coverage import has_only_pairs
 from .._decide.answers import REPLAYS, UNDEFINED, AnswerRule, Floor, lacking_parts
 from .._decide.evidence import Evidence, Rate
+from .._decide.recall import NO_SELF_TEST, Recall
 from .._decide.rules import Answer, Circumstances, above_benchmark, answer
 from .._decide.table import at_threshold
 from .._metrics.registry import KINDS, REGIONS, metric_of
 from .._search.scores import VerdictRule, prompt_verdicts
 from .._sources.table import Sources
+from .._verify.candidates import MIN_TESTED_SCORE
 from . import verdict_keys as keys
-from .calibrated_thresholds import Calibrated
+from .calibrated_thresholds import Calibrated, copies_found
 from .clip_counts import count_unusable
 from .corpus_counts import CorpusCounts
 from .digests import digest_of_clips, samples_identity
@@ -53,6 +55,7 @@ class ModelResults:
         calibrated: metric -> a calibrated threshold beside a stated one.
         calibrated_shares: Table 2 at these thresholds.
         sources: the training sources of the corpus.
+        calibration: the scores of the corpus's negatives and controls; None if they are not known.
     """
 
     name: str
@@ -72,6 +75,7 @@ class ModelResults:
     calibrated: Mapping[str, Calibrated] = field(default_factory=dict)
     calibrated_shares: pd.DataFrame | None = None
     sources: Sources = field(default_factory=Sources)
+    calibration: pd.DataFrame | None = None
 
     @cached_property
     def interval(self) -> IntervalRule:
@@ -141,6 +145,8 @@ def _kind_verdict(kind: str, results: ModelResults, is_content_memorized: bool =
     circumstances = replace(_circumstances(evidence, results), is_content_memorized=is_content_memorized)
     found = answer(evidence, circumstances)
     verdict: dict[str, Any] = {"definition": _definition(kind, results)} | keys.answer_keys(found)
+    if found.word != UNDEFINED:
+        verdict["recall"] = circumstances.recall._asdict()
     if found.word != UNDEFINED and results.coverage and (part := unread(results.coverage)):
         verdict["reason"] += f"; {part}"
     if found.word != UNDEFINED and "part" in results.coverage:
@@ -196,7 +202,17 @@ def _circumstances(evidence: Evidence, results: ModelResults) -> Circumstances:
         margin=rule.margin if rule.enforce_margin else None,
         benchmark=_benchmark(evidence.kind, results),
         training_noun="image" if results.counts.has_only_stills else "video",
+        recall=_recall(evidence, results, _definition(evidence.kind, results)["threshold"]),
     )
+
+
+def _recall(evidence: Evidence, results: ModelResults, threshold: float | None) -> Recall:
+    """How many edited copies match their source closely enough. The verifier also tests pairs below the threshold."""
+    if results.calibration is None or threshold is None:
+        return NO_SELF_TEST
+    if evidence.goes_by_memorized:
+        threshold = min(threshold, MIN_TESTED_SCORE)
+    return Recall(*copies_found(results.calibration, results.config[evidence.kind]["metric"], threshold))
 
 
 def _benchmark(kind: str, results: ModelResults) -> Rate | None:
@@ -234,6 +250,7 @@ def _at_calibrated_threshold(evidence: Evidence, circumstances: Circumstances, r
         return {}  # no real item is left that did not choose the threshold
     real = evidence.real_findings[~evidence.real_findings["calibrates"]]
     findings = at_threshold(evidence.findings, threshold.threshold)
+    circumstances = replace(circumstances, recall=_recall(evidence, results, threshold.threshold))
     found = answer(replace(evidence, findings=findings, real_findings=at_threshold(real, threshold.threshold)), circumstances)
     stated = {"threshold": threshold.threshold, "rate": keys.number(threshold.rate), "n": threshold.n}
     rates = _rate_by_score(evidence.kind, results.name, results.calibrated_shares)

@@ -6,9 +6,9 @@ from typing import Any
 
 from .._config.coverage import has_only_pairs
 from .._decide.answers import UNDEFINED
+from .._decide.recall import Recall
 from .._decide.results import Results
 from .._search.motion_rivals import LARGE_CORPUS
-from .calibrated_thresholds import copies_found
 from .corpus_counts import counts_of
 from .notes import Model
 
@@ -19,19 +19,20 @@ AMONG_MANY = "Among this many training videos, expect it to miss about half of t
 
 
 def recall_keys(run: Results, model: Model) -> dict[str, Any]:
-    """The key `recall` of the verdict on motion, and its `text` with a sentence on that; {} if there is no answer."""
+    """The keys `recall` and `text` of the verdict on motion, each with sentences on the recall; {} if there is no answer."""
     motion, corpus = model["motion"], model["corpus"]
     if motion["answer"] == UNDEFINED:
         return {}
     metric = motion["definition"]["metric"]
-    found, total = copies_found(run.scores(f"calibration-{corpus}"), metric, run.thresholds(corpus)[metric])
+    recall = Recall.stated_in(motion)
+    found, total = recall
     sentences = [motion["text"], "The search had no self-test on your data."]
     only_pairs = has_only_pairs(motion["definition"])
     if total and only_pairs:
         sentences[1] = f"In a self-test, {found:,} of {total:,} edited training clips match their own source."
     elif total:
         sentences[1] = f"In a self-test, the search finds {found:,} of {total:,} edited training clips."
-    if metric == BENCHMARK_METRIC and not only_pairs:
+    if metric == BENCHMARK_METRIC and not only_pairs and not recall.is_low:  # the self-test has refuted the benchmark
         n_videos = counts_of(run, corpus).n_training_videos
         sentences.append(AMONG_MANY if n_videos >= LARGE_CORPUS else AMONG_FEW)
-    return {"recall": {"found": found, "n": total, "text": " ".join(sentences[1:])}, "text": " ".join(sentences)}
+    return {"recall": motion["recall"] | {"text": " ".join(sentences[1:])}, "text": " ".join(sentences)}

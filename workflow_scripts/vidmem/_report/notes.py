@@ -15,6 +15,7 @@ from .._config.first_pass import SMALL_PRESET
 from .._datasets.arrays.set_axes import AXES_HINT, UNCERTAIN_AXES
 from .._datasets.roles.reasons import BY_PROBLEM, SAVED_INPUT
 from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, WORDS
+from .._decide.recall import Recall
 from .._decide.rules import GRID_REMEDY
 from .._metrics.registry import KINDS, REGIONS
 from .._verify.grades import template_words
@@ -464,9 +465,9 @@ def _matches(model: Model, kind: str) -> Iterator[Note]:
         verb = "has" if unscored == 1 else "have"
         text = f"{unscored} of {total} {things(model)} {verb} no {kind.removesuffix('s')} score{why}."
         yield Note(f"no_{kind}_score", EXPLAINS, {"n": unscored, "of": total}, text)
-    if found["answer"] == NO_EVIDENCE and (recall := found.get("recall")) and 2 * recall["found"] < recall["n"]:
-        text = f"The search by {kind} is weak on this data: it finds only {recall['found']} of {recall['n']} edited copies."
-        yield Note("low_recall", NOT_COMPARED, {"n": recall["found"], "of": recall["n"]}, text)
+    if found["answer"] == NO_EVIDENCE and (recall := Recall.stated_in(found)).is_low:
+        text = f"The search by {kind} is weak on this data: it finds only {recall.found} of {recall.n} edited copies."
+        yield Note("low_recall", NOT_COMPARED, {"n": recall.found, "of": recall.n}, text)
     count = len(model["replayed"][kind])
     if found["answer"] == NO_EVIDENCE and count and not found.get("findings"):  # by content, the note on scenes has them
         text = f"{some(count, things(model, 1))} {'is' if count == 1 else 'are'} flagged by {kind} and worth a look"

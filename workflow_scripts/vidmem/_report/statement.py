@@ -202,7 +202,9 @@ def _method(verdict: Mapping[str, Any], copies: Mapping[str, tuple[int, int]]) -
     yield f"{others} in the same way. Their matches are false positives, and provide the baseline."
     found = [f"{count} of {total} by {SHOWN[kind]}" for kind, (count, total) in copies.items() if total]
     if found:
-        yield f"Recall was measured on edited copies of training items. The same search found {', '.join(found)}."
+        yield f"Recall was measured on edited copies of training items. The same search flagged {', '.join(found)}."
+    else:
+        yield "Recall was not measured, because the audit made no edited copies of training items."
     if pairs_warnings(models):
         yield "By motion, an edited copy was compared only with its own source, and a real item with its best match by content."
     yield out_of_scope(models)

@@ -81,6 +81,7 @@ def models_of(run: Results) -> dict[str, dict]:
             calibrated=calibrated[corpus],
             calibrated_shares=calibrated_table2,
             sources=run.matched_sources(name),
+            calibration=run.scores(f"calibration-{corpus}"),
         )
         model = models[name] = model_verdict(results, files.get(name)) | shared_key(*shared[name])
         add_reading(model, run, name)

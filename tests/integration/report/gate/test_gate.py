@@ -52,6 +52,14 @@ def rows(now, before, margin=0.0, common=0.9, level=0.95, **more):
 FEW, MANY = [f"p{number:02d}" for number in range(3)], [f"p{number:02d}" for number in range(15)]
 
 
+@pytest.mark.parametrize(("found", "is_named"), [(0, True), (2, False)])
+def test_a_low_recall_is_named_and_fails_no_model(found, is_named):
+    now = verdict(FEW)
+    now["models"]["m"]["motion"]["recall"] = {"found": found, "n": 4}
+    row = rows(now, verdict(FEW)).loc["motion"]
+    assert (row["passes"], f"only {found} of 4 edited copies" in row["note"]) == (True, is_named)
+
+
 def test_a_worse_model_is_held_back_and_its_new_prompts_are_named():
     table = rows(verdict(MANY), verdict(FEW))
     row = table.loc["content"]

@@ -23,6 +23,7 @@ from ..._compat.older_audits import (
 from ..._compat.older_protocol import cells_for_other_prompts, is_released_model
 from ..._decide.answers import REPLAYS, difference_interval
 from ..._decide.copy_test import Copies
+from ..._decide.recall import Recall
 from ..._metrics.registry import REGIONS
 from ..notes import Model
 from ..phrases import things
@@ -151,8 +152,14 @@ def _compared(
         holds = holds and not ("other_prompts" in other and is_released_model(one, other))  # it counts all prompts
     elif blind := _why_blind(one, other, kind, notable):
         holds, told = True, blind
-    note = "; ".join(filter(None, (told, cells["note"], unlike_settings(one, other, kind))))
+    note = "; ".join(filter(None, (told, cells["note"], unlike_settings(one, other, kind), _low_recall_note(one, kind))))
     return cells | {"allowed": section["margin"], "passes": not holds, "note": note}
+
+
+def _low_recall_note(model: Model, kind: str) -> str:
+    """A warning if the search misses most edited copies; else ''. It fails no model, which could do nothing about it."""
+    recall = Recall.stated_in(model[kind])
+    return f"the search finds only {recall.found} of {recall.n} edited copies, so it may miss a rise" if recall.is_low else ""
 
 
 def _by_samples(model: Model, kind: str) -> Model:

@@ -8,6 +8,7 @@ from typing import Any
 
 from ..._base.text import short_name
 from ..._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS
+from ..._decide.recall import Recall
 from ..._metrics.registry import KINDS, REGIONS
 from ..headlines import answer_text, pooled_label
 from ..notes import Model, contested_in_words, rare_scenes_in_words
@@ -122,7 +123,8 @@ def advice(models: Sequence[Model], to_fix: Sequence[Mapping[str, Any]]) -> list
         found.get("remedy", "Look at the closest pairs below.") for found in answers if found["answer"] == INCONCLUSIVE
     ]:
         return [*dict.fromkeys(remedies)]
-    is_weak = any(model["content"].get("bound", 0) > WEAK_BOUND for model in models)
+    # More samples do not make up for a low recall.
+    is_weak = any(model["content"].get("bound", 0) * Recall.stated_in(model["content"]).rate > WEAK_BOUND for model in models)
     first = "Look at the closest pairs. This audit measures copying, and neither overtraining nor quality."
     if is_weak:
         first = "Audit more samples, because this few can reveal only frequent copying."
