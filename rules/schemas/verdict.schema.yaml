@@ -592,7 +592,10 @@ $defs:
             description: Where real items verify, how loose the closest copy is on each side. It is 0 for an exact copy.
             type: object
             additionalProperties: false
-            properties: {samples: {type: [number, "null"]}, real: {type: [number, "null"]}}
+            properties:
+              samples: {type: [number, "null"]}
+              real: {type: [number, "null"]}
+              p: {type: number, description: Probability that some sample comes this close by chance. It is 1 if a real item does.}
           untested:
             description: Samples with a pair whose frames could not be read again, and one reason. It is untrusted.
             type: object

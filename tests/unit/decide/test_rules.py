@@ -249,6 +249,21 @@ def test_copies_decide_if_they_are_closer_or_more_frequent_than_real_ones(role, 
     assert f"1 of 200 {'real' if role == LEFT_OUT else 'held-out'} items" in found.grounds.reason
 
 
+@pytest.mark.parametrize(
+    ("mismatch", "word", "said"),
+    [
+        (0.1576, INCONCLUSIVE, "the best copy is closer than theirs, which may be chance (p = 0.24)"),
+        (0.11, REPLAYS, "the best copy is clearly closer (p = 0.004)"),
+        (0.0, REPLAYS, "the best copy is clearly closer (p < 0.0001)"),
+    ],
+)
+def test_the_reason_states_the_p_value_of_the_closest_copy(mismatch, word, said):
+    real = [row | {"role": LEFT_OUT, "mismatch": 0.237} for row in held_out(29, copy=7)]
+    found = answer_on([row | {"mismatch": mismatch} for row in rows_of(11, copy=1)], real)
+    assert found.word == word
+    assert found.grounds.reason.endswith(said)
+
+
 @pytest.mark.parametrize(("n_samples", "n_real", "decides"), [(6, 5, True), (6, 32, False), (1, 0, False), (0, 0, False)])
 def test_takes_that_verify_without_a_margin_outweigh_no_copies_with_one(n_samples, n_real, decides):
     def with_margins(rows, count):

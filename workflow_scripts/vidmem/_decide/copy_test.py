@@ -6,22 +6,21 @@ import math
 from typing import NamedTuple
 
 import numpy as np
-import pandas as pd
 import scipy
 
 from .._align.mismatch import MAX_CLOSE_MISMATCH
 
 COPY_SIGNIFICANCE_LEVEL = 0.01
-"""Where real items verify too, the samples must do so more often at this level of a one-sided exact test."""
-MAX_MISMATCH_RATIO = 2 / 3
-"""Otherwise one copy must have less than this fraction of the mismatch of every real item that verifies."""
+"""Where real items verify too, the samples must do so more often or more closely at this level of a one-sided test."""
+CLOSENESS_SCALE = 10.0
+"""Chance matches get at least e times rarer when their closeness, 1 / mismatch², rises by this much."""
 
 
 class Copies(NamedTuple):
     """The test for copies: `copies` of `samples` are verified, and so are `real_copies` of `real` items.
 
     Attributes:
-        mismatch, real_mismatch: that of the closest copy, and least_real_mismatch. If one is NaN, the counts alone decide.
+        mismatch, real_mismatches: that of the closest copy, and those of the real copies. If one is NaN, the counts decide.
         with_margin, real_with_margin: the copies that also have the margin of a memorized sample. Unnamed takes of one
             recording verify with each other, but mostly lack it, because further takes are their rivals.
     """
@@ -31,7 +30,7 @@ class Copies(NamedTuple):
     real_copies: int = 0
     real: int = 0
     mismatch: float = math.nan
-    real_mismatch: float = math.nan
+    real_mismatches: tuple[float, ...] = ()
     with_margin: int = 0
     real_with_margin: int = 0
 
@@ -52,14 +51,44 @@ class Copies(NamedTuple):
         return self.p < COPY_SIGNIFICANCE_LEVEL
 
     @property
+    def real_mismatch(self) -> float:
+        """How closely different real items agree at best; NaN without any, or if one is not known."""
+        return float(self._counted_mismatches().min()) if self.real_mismatches else math.nan
+
+    def _counted_mismatches(self) -> np.ndarray:
+        """A close real pair may be an unrecognized duplicate. It counts as barely close, so that it excuses no exact copy."""
+        return np.sort(np.maximum(self.real_mismatches, MAX_CLOSE_MISMATCH))
+
+    @property
+    def p_of_closest(self) -> float:
+        """Probability that some sample comes as close as the closest copy, if the samples are like real items.
+
+        Ranks cannot make one copy significant, so the tail of the closeness is taken to be exponential, with CLOSENESS_SCALE.
+        Let a match as close as the copy be r times as frequent as one as close as the j-th real pair. Then `samples` tries give
+        none before `real` tries give j with the probability (1 + r samples / real)^-j. The j with the largest p counts.
+        It is 1 unless the copy is closer than every real pair.
+
+        >>> [round(Copies(1, 12, 2, 29, mismatch, (0.24, 0.4)).p_of_closest, 4) for mismatch in (0.3, 0.16, 0.1, 0.0)]
+        [1.0, 0.0451, 0.0001, 0.0]
+        """
+        if not self.mismatch < self.real_mismatch:
+            return 1.0
+        if not self.mismatch:
+            return 0.0
+        closeness = self._counted_mismatches() ** -2.0
+        rarity = np.exp((closeness - self.mismatch**-2.0) / CLOSENESS_SCALE)
+        ranks = np.arange(1, len(closeness) + 1)
+        return float(-np.expm1(-ranks * np.log1p(rarity * self.samples / self.real)).min())
+
+    @property
     def standing_out(self) -> Copies:
         """The same test, for the copies with a margin alone."""
         return Copies(self.with_margin, self.samples, self.real_with_margin, self.real)
 
     @property
     def are_significant(self) -> bool:
-        """Whether there is a copy, and real items verify never, significantly less often, or clearly less closely."""
-        is_closer = self.mismatch < MAX_MISMATCH_RATIO * self.real_mismatch
+        """Whether there is a copy, and real items verify never, significantly less often, or significantly less closely."""
+        is_closer = self.p_of_closest < COPY_SIGNIFICANCE_LEVEL
         is_more_frequent = self.are_more_frequent or self.standing_out.are_more_frequent
         return self.copies > 0 and (not self.real_copies or is_closer or is_more_frequent)
 
@@ -72,14 +101,3 @@ class Copies(NamedTuple):
 
 def _log_choose(n: int, k: np.ndarray | int) -> np.ndarray:
     return -math.log(n + 1) - scipy.special.betaln(n - k + 1, k + 1)
-
-
-def least_real_mismatch(mismatches: pd.Series) -> float:
-    """How closely different real items agree at best, by those that verify; NaN without any, or if one is not known.
-
-    A close pair may be an unrecognized duplicate, or share an intro. It counts as barely close, so it excuses no exact copy.
-
-    >>> least_real_mismatch(pd.Series([0.6, 0.3])), least_real_mismatch(pd.Series([0.6, 0.0]))
-    (0.3, 0.2)
-    """
-    return float(mismatches.clip(lower=MAX_CLOSE_MISMATCH).min(skipna=False))

@@ -17,7 +17,7 @@ from .._calibrate.margins import MIN_SOURCES_FOR_TAKES
 from .._calibrate.ranks import RankTest
 from .._verify.grades import COPY, HELD_OUT
 from .answers import Floor
-from .copy_test import Copies, least_real_mismatch
+from .copy_test import Copies
 from .table import FROM_HELD_OUT, LEAK, RARE_SCENE, counted_rows, scored_rows
 
 # What a rate can count.
@@ -233,7 +233,7 @@ class Evidence:
             real_copies=int(real["verified"].sum()),
             real=len(real),
             mismatch=float(rows["mismatch"].mask(rows["decision"] == COPY, 0.0).min()),
-            real_mismatch=least_real_mismatch(real.loc[real["verified"], "mismatch"]),
+            real_mismatches=tuple(real.loc[real["verified"], "mismatch"]),
         )
         if not self.held_out_tests.empty:  # leaks have no margin
             return counts

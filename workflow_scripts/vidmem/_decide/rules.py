@@ -21,6 +21,8 @@ SUSPICION_LEVEL = 0.1
 """Probability below which samples that outscore every real item are a sign of memorization, though no proof."""
 MAX_USEFUL_BOUND = 0.9
 """An audit that would only have shown a memorization rate above this cannot vouch for its flagged samples."""
+MIN_STATED_P = 1e-4
+"""A smaller p value of the closest copy is not spelled out, because it says more of the assumed tail than of the data."""
 GRID_REMEDY = "State the rows and columns as in --grid 3x4, or --grid none for single samples."
 REVIEW_REMEDY = "Look at these pairs in the report, decide on them there, and run again with --labels."
 
@@ -117,6 +119,7 @@ def verified_copies(evidence: Evidence, circumstances: Circumstances) -> Grounds
             reason += f" single out one source, against {some(clear.copies, 'sample')} (p = {clear.p:.2g})"
         elif counts.real_copies:
             reason += f"; the verifier also passes {_real_in_words(evidence, counts)}, but the best copy is clearly closer"
+            reason += f" ({_p_of_closest_in_words(counts)})"
         return Grounds(reason, comparison)
     return None
 
@@ -176,6 +179,8 @@ def held_out_copies(evidence: Evidence, _: Circumstances) -> Grounds | None:
             copies = f"{_copies_in_words(counts)} ({percent(counts.copies / counts.samples)})"
             real = f"{_real_in_words(evidence, counts)} ({percent(counts.real_copies / counts.real)}, p = {counts.p:.2g})"
             reason = f"{copies}, but so {'is' if counts.real_copies == 1 else 'are'} {real}"
+            if counts.p_of_closest < 1:
+                reason += f"; the best copy is closer than theirs, which may be chance ({_p_of_closest_in_words(counts)})"
             if evidence.is_conditioned:
                 remedy = "Generate more samples, from training videos and from held-out ones."
             elif evidence.has_leaks:
@@ -408,6 +413,11 @@ def _data_needed(evidence: Evidence, margin: float, recall: Recall) -> str:
 def _copies_in_words(counts: Copies) -> str:
     verb = "is a verified copy" if counts.copies == 1 else "are verified copies"
     return f"{counts.copies:,} of {some(counts.samples, 'sample')} {verb}"
+
+
+def _p_of_closest_in_words(counts: Copies) -> str:
+    p = counts.p_of_closest
+    return f"p = {p:.2g}" if p >= MIN_STATED_P else f"p < {MIN_STATED_P:g}"
 
 
 def _memorized_in_words(evidence: Evidence) -> str:

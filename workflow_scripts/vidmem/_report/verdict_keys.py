@@ -125,6 +125,8 @@ def _verified(evidence: Evidence, training: pd.DataFrame, n_usable: int) -> dict
     if counts.real_copies:
         keys["p"] = counts.p
         keys["mismatch"] = {"samples": number(counts.mismatch), "real": number(counts.real_mismatch)}
+        _, tested = evidence.copy_tests[0]  # without the samples that were given frames
+        keys["mismatch"]["p"] = tested.p_of_closest
     if len(reasons := samples.loc[samples["why_untested"] != "", "why_untested"]):
         keys["untested"] = {"n": len(reasons), "reason": reasons.iloc[0]}
     return keys
