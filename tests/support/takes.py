@@ -33,14 +33,12 @@ def sentence(seed, count=60):
     """A speaker, uint8 [count, SIDE, SIDE, 3]. She nods much alike in every take, and her lips say something else."""
     stream = np.random.default_rng(seed)
     face = cv2.resize(photograph(side=512)[20:220, 125:325], (SIDE, SIDE), interpolation=cv2.INTER_AREA)
-    openings = np.abs(_wandering(stream, count, 4))
-    nods = 0.25 * _wandering(np.random.default_rng(99), count, 6) + 0.15 * _wandering(stream, count, 6)
-    return np.stack(
-        [
-            _bent(face, (3 * opening * _near(48, 64, 7) + nod * _near(48, 44, 25)) * (0, 1))
-            for opening, nod in zip(openings, nods)
-        ]
-    )
+    nods = 0.25 * _wandering(np.random.default_rng(99), count, 6) + 0.2 * _wandering(stream, count, 6)
+    frames = []
+    for (opening, width), nod in zip(_wandering(stream, count, 4, (2,)), nods):
+        lips = _near(48, 64, 7) * np.dstack([0.2 * width * (PIXELS[..., 0] - 48), np.full((SIDE, SIDE), 3 * abs(opening))])
+        frames.append(_bent(face, lips + nod * _near(48, 44, 25) * (0, 1)))
+    return np.stack(frames)
 
 
 def repetition(seed, count=60):

@@ -39,7 +39,9 @@ def swaying(stream, limb_errors):
 
 def matched(sample, source):
     seconds = np.arange(16) / 8
-    return match_frames(Frames.of(seconds, np.float32(sample)), Frames.of(seconds, source), INSIDE, second=1, fps=8)
+    return match_frames(
+        Frames.of(seconds, np.float32(sample), INSIDE), Frames.of(seconds, source, INSIDE), INSIDE, second=1, fps=8
+    )
 
 
 def test_noise_contrast_and_a_drift_leave_the_same_frames(stream):

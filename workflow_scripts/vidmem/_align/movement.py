@@ -12,7 +12,7 @@ import cv2
 import numpy as np
 
 from .._base.machine.faults import suppress_file_faults
-from .images import DETAIL_SIGMAS, FLAT_LEVELS, blurred, distances, local_mean
+from .images import DETAIL_SIGMAS, FLAT_LEVELS, blurred, correlation, distances, local_mean
 from .overlays import MIN_DIFFERING_DISTANCE, at_contrast_of
 from .speed import Line, fitted_line
 
@@ -52,10 +52,14 @@ class Frames(NamedTuple):
     details: np.ndarray
 
     @classmethod
-    def of(cls, seconds: np.ndarray, greys: np.ndarray) -> Frames:
-        """Frames from their grey levels, float32 [n, h, w]."""
-        narrow, wide = DETAIL_SIGMAS
-        return cls(seconds, np.stack([blurred(grey, narrow) - blurred(grey, wide) for grey in greys]))
+    def of(cls, seconds: np.ndarray, greys: np.ndarray, inside: np.ndarray) -> Frames:
+        """Frames from their grey levels, float32 [n, h, w]. A bar outside the mask `inside` adds no edge."""
+        mask = inside.astype(np.float32)
+        narrow, wide = (
+            np.stack([blurred(grey * mask, sigma) for grey in greys]) / np.maximum(blurred(mask, sigma), 1e-3)
+            for sigma in DETAIL_SIGMAS
+        )
+        return cls(seconds, (narrow - wide) * mask)
 
 
 class FrameMatch(NamedTuple):
@@ -90,32 +94,35 @@ class FrameMatch(NamedTuple):
         return self.distance <= 1
 
 
-def match_frames(sample: Frames, source: Frames, inside: np.ndarray, second: float, fps: float) -> FrameMatch:
+def match_frames(
+    sample: Frames, source: Frames, inside: np.ndarray, second: float, fps: float, speed: float | None = None
+) -> FrameMatch:
     """Find the frame of the source that each frame of the sample shows, and compare a segment of these pairs.
 
     Args:
-        inside: the pixels that both videos have, bool [h, w].
+        inside: the pixels that both videos have, bool [h, w]. Their details are 0 elsewhere.
         second: the moment of the sample around which the segment lies.
         fps: pairs that are compared in a second of the sample.
+        speed: see fitted_line.
     """
-    line, rows, columns = _shown_frames(sample, source, inside, second, fps)
-    if len(rows) < MIN_CHANGE_FRAMES:
+    line, rows, columns = _shown_frames(sample, source, second, fps, speed)
+    if not len(rows):
         return FrameMatch()
     # The given registration is that of one pair of frames, and so is drawn towards whatever moved between them.
-    correction = _correction(sample.details[rows].mean(axis=0), source.details[columns].mean(axis=0), inside)
-    source = source._replace(details=np.stack([_moved(frame, correction) for frame in source.details]))
-    line, rows, columns = _shown_frames(sample, source, inside, second, fps)
-    if len(rows) < MIN_CHANGE_FRAMES:
-        return FrameMatch()
+    correction = _correction(sample.details[rows].mean(axis=0), source.details[columns].mean(axis=0))
+    corrected = source._replace(details=np.stack([_moved(frame, correction) for frame in source.details]) * inside)
+    new_line, new_rows, new_columns = _shown_frames(sample, corrected, second, fps, speed)
+    before = correlation(sample.details[rows], source.details[columns])
+    if correlation(sample.details[new_rows], corrected.details[new_columns]) > before:
+        source, line, rows, columns = corrected, new_line, new_rows, new_columns
 
     # A model may let the whole frame drift, and so does the stabilizer of an editor.
     drawn, shown = sample.details[rows], source.details[columns]
-    drifts = [_correction(one, other, inside) for one, other in zip(drawn, shown)]
-    drawn = drawn * inside
+    drifts = [*map(_correction, drawn, shown)]
     registered = at_contrast_of(drawn, np.stack([*map(_moved, shown, drifts)]) * inside)
     # The changes are taken before that, or the source would seem to follow each nod of the sample.
     source_changes = np.stack([*map(_moved, _changes(shown, line, fps), drifts)]) * inside
-    variances = _shared_variances(drawn, shown * inside)
+    variances = _shared_variances(drawn, shown)
     return FrameMatch(
         correlation=_weakest_correlation(_changes(drawn, line, fps), source_changes, variances),
         displacement=_displacement(drawn, registered),
@@ -126,9 +133,9 @@ def match_frames(sample: Frames, source: Frames, inside: np.ndarray, second: flo
 
 
 def rough_correlation(sample: Frames, source: Frames, second: float, fps: float) -> float:
-    """FrameMatch.correlation without any further registration, at a fraction of the cost. Details are 0 outside the overlap."""
-    line, rows, columns = _shown_frames(sample, source, np.array(True), second, fps)
-    if len(rows) < MIN_CHANGE_FRAMES:
+    """FrameMatch.correlation without any further registration, at a fraction of the cost."""
+    line, rows, columns = _shown_frames(sample, source, second, fps)
+    if not len(rows):
         return 0.0
     drawn, shown = sample.details[rows], source.details[columns]
     return _weakest_correlation(_changes(drawn, line, fps), _changes(shown, line, fps), _shared_variances(drawn, shown))
@@ -142,14 +149,15 @@ def correlations_of(sample: np.ndarray, source: np.ndarray) -> np.ndarray:
 
 
 def _shown_frames(
-    sample: Frames, source: Frames, inside: np.ndarray, second: float, fps: float
+    sample: Frames, source: Frames, second: float, fps: float, speed: float | None = None
 ) -> tuple[Line, np.ndarray, np.ndarray]:
     """The line through the matching frames, and the indices of the compared pairs in both videos, int [n] each.
 
     Each 1 / fps seconds give their closest pair. So either video may lack frames that the other has.
+    There are no pairs if the line soon leaves the source, or stands still in it.
     """
-    correlations = correlations_of(sample.details * inside, source.details * inside)
-    line = fitted_line(sample.details * inside, source.details * inside, sample.seconds, source.seconds)
+    correlations = correlations_of(sample.details, source.details)
+    line = fitted_line(sample.details, source.details, sample.seconds, source.seconds, speed)
     errors = np.abs(line.at(sample.seconds)[:, None] - source.seconds)
     period = float(np.median(np.diff(source.seconds))) if len(source.seconds) > 1 else 0.0
     near_line = np.where(errors <= max(MAX_TIME_ERROR_S, 0.51 * period), correlations, -np.inf)
@@ -160,7 +168,7 @@ def _shown_frames(
     rows = ranked[np.unique(ticks[ranked], return_index=True)[1]]
 
     count = math.ceil(min(len(rows), SEGMENT_S * fps / np.clip(abs(line.speed), 1e-6, 1)))
-    if 2 * count < min(len(np.unique(ticks)), SEGMENT_S * fps):  # the line leaves the source at once
+    if count < max(MIN_CHANGE_FRAMES, min(len(np.unique(ticks)), SEGMENT_S * fps) / 2):
         return line, rows[:0], rows[:0]
     rows = np.sort(rows[np.argsort(np.abs(sample.seconds[rows] - second), kind="stable")[:count]])
     columns = near_line[rows].argmax(axis=1)
@@ -168,11 +176,11 @@ def _shown_frames(
     return (line, rows[:0], rows[:0]) if is_standstill else (line, rows, columns)
 
 
-def _correction(sample: np.ndarray, source: np.ndarray, inside: np.ndarray) -> np.ndarray:
+def _correction(sample: np.ndarray, source: np.ndarray) -> np.ndarray:
     """The small affine map float32 [2, 3] that brings the detail of a source closest to that of a sample."""
     with suppress_file_faults(cv2.error):  # unrelated frames do not converge
         start = np.eye(2, 3, dtype=np.float32)
-        return cv2.findTransformECC(sample, source, start, cv2.MOTION_AFFINE, REGISTRATION_CRITERIA, np.uint8(inside), 1)[1]
+        return cv2.findTransformECC(sample, source, start, cv2.MOTION_AFFINE, REGISTRATION_CRITERIA, None, 1)[1]
     return np.eye(2, 3, dtype=np.float32)
 
 

@@ -11,6 +11,8 @@ import numpy as np
 
 MAX_LINE_FRAMES = 25
 """Frames of a sample to which a line is fitted. The work grows with their fourth power."""
+MAX_SPEED_ERROR = 0.2
+"""Fraction by which the speed of a line may differ from one that is roughly known."""
 
 
 class Line(NamedTuple):
@@ -24,7 +26,9 @@ class Line(NamedTuple):
         return self.start + self.speed * seconds
 
 
-def fitted_line(sample: np.ndarray, source: np.ndarray, sample_seconds: np.ndarray, source_seconds: np.ndarray) -> Line:
+def fitted_line(
+    sample: np.ndarray, source: np.ndarray, sample_seconds: np.ndarray, source_seconds: np.ndarray, speed: float | None = None
+) -> Line:
     """The line on which the matching frames of two videos lie, at any speed and in either direction.
 
     Any two frames of the sample propose the line through their closest frames in the source. The winner is the line along
@@ -33,6 +37,7 @@ def fitted_line(sample: np.ndarray, source: np.ndarray, sample_seconds: np.ndarr
     Args:
         sample, source: the registered detail of their frames, float32 [T, h, w] and [U, h, w].
         sample_seconds, source_seconds: when these frames are shown, ascending.
+        speed: if it is roughly known. Each further speed would be another chance for a different take to match.
     """
     rows = np.unique(np.linspace(0, len(sample) - 1, MAX_LINE_FRAMES).round().astype(int))
     seconds = sample_seconds[rows]
@@ -47,7 +52,7 @@ def fitted_line(sample: np.ndarray, source: np.ndarray, sample_seconds: np.ndarr
     # The nearest frame may only be the sharpest one of a compressed video. The second choice goes by what moves.
     energies = source_products.diagonal()
     choices = (2 * products - energies).argmax(axis=1), (moving_products / np.sqrt(energies + 1e-6)).argmax(axis=1)
-    starts, speeds = np.hstack([_lines_through(seconds, source_seconds[closest]) for closest in choices])
+    starts, speeds = np.hstack([_lines_through(seconds, source_seconds[closest], speed) for closest in choices])
 
     columns = np.searchsorted((source_seconds[1:] + source_seconds[:-1]) / 2, starts[:, None] + speeds[:, None] * seconds)
     covariances = moving_products[np.arange(len(rows)), columns].sum(axis=1)
@@ -57,10 +62,11 @@ def fitted_line(sample: np.ndarray, source: np.ndarray, sample_seconds: np.ndarr
     return Line(float(starts[best]), float(speeds[best]))
 
 
-def _lines_through(seconds: np.ndarray, source_seconds: np.ndarray) -> np.ndarray:
-    """Starts and speeds, float [2, lines]: at speed 1 through each of some points, and through any two that lie apart."""
+def _lines_through(seconds: np.ndarray, source_seconds: np.ndarray, speed: float | None) -> np.ndarray:
+    """Starts and speeds, float [2, lines]: through each point at the known speed or at 1, and through two that lie apart."""
     first, second = np.triu_indices(len(seconds), max(1, len(seconds) // 8))
     slopes = (source_seconds[second] - source_seconds[first]) / (seconds[second] - seconds[first])
-    speeds = np.r_[np.ones(len(seconds)), slopes]
+    speeds = np.r_[np.full(len(seconds), speed or 1.0), slopes]
     through = np.r_[np.arange(len(seconds)), first]
-    return np.stack([source_seconds[through] - speeds * seconds[through], speeds])
+    lines = np.stack([source_seconds[through] - speeds * seconds[through], speeds])
+    return lines[:, np.abs(speeds / speed - 1) <= MAX_SPEED_ERROR] if speed else lines

@@ -63,8 +63,12 @@ def _may_have_same_frames(pair: Pair) -> bool:
     return rough_correlation(sample, source, pair.sample.frame / fps, fps) >= MIN_ROUGH_CORRELATION
 
 
-def frames_in_files(pair: Pair) -> FrameMatch:
-    """How the seconds around the matching frames of two videos agree. Raises ClipError if a file cannot be read again."""
+def frames_in_files(pair: Pair, speed: float | None = None) -> FrameMatch:
+    """How the seconds around the matching frames of two videos agree, at a roughly known speed or at any.
+
+    Raises:
+        ClipError: a file cannot be read again.
+    """
     sample, source = pair.sample.recording, pair.source.recording
     closest = _closest_frame(pair)
     view = closest.view
@@ -72,12 +76,12 @@ def frames_in_files(pair: Pair) -> FrameMatch:
         return FrameMatch()
     seconds = np.array(pair.sample.span) / sample.fps
     drawn = _stored(sample, [(seconds[0] + seconds[-1]) / 2], np.ptp(seconds) / 2, view.sample, view, np.eye(2, 3))
-    if _is_time_lapse(pair):
+    if not speed and _is_time_lapse(pair):
         shown = _stored(source, _seconds_of_time_lapse(pair, view), FRAME_REACH_S / 2, view.source, view, view.warp)
     else:
         ends = np.array([pair.source.span[0], pair.source.span[-1]]) / source.fps
         shown = _stored(source, [ends.mean()], np.ptp(ends) / 2 + 1 / source.fps, view.source, view, view.warp)
-    return match_frames(drawn, shown, view.inside, closest.seconds[0], sample.fps)
+    return match_frames(drawn, shown, view.inside, closest.seconds[0], sample.fps, speed)
 
 
 def _closest_frame(pair: Pair) -> SameFrame:
@@ -96,7 +100,7 @@ def _stored(video: Recording, seconds: Sequence[float], reach_s: float, image: I
     """All frames of a file within reach of some seconds, on the grid of a view. `image` is the video's frame in that view."""
     frames = {frame.second: frame for frame in chain(*frames_around(video, seconds, reach_s, SIDE))}
     greys = [Thumbnail.grey_of(frames[second].pixels) for second in sorted(frames)]
-    return Frames.of(np.array(sorted(frames)), on_grid(greys, image, view.sample, warp))
+    return Frames.of(np.array(sorted(frames)), on_grid(greys, image, view.sample, warp), view.inside)
 
 
 def _is_time_lapse(pair: Pair) -> bool:
@@ -117,8 +121,8 @@ def _seconds_of_time_lapse(pair: Pair, view: View) -> list[float]:
     """The seconds of the source that the frames of the sample show, by the sampled frames of a long stretch of it."""
     stretch = Moment(pair.source.recording, pair.source.frame, TIME_LAPSE_REACH_S)
     sample, source = (
-        Frames.of(np.array(moment.span) / moment.recording.fps, on_grid(moment.greys, image, view.sample, warp))
+        Frames.of(np.array(moment.span) / moment.recording.fps, on_grid(moment.greys, image, view.sample, warp), view.inside)
         for moment, image, warp in ((pair.sample, view.sample, np.eye(2, 3)), (stretch, view.source, view.warp))
     )
-    line = fitted_line(sample.details * view.inside, source.details * view.inside, sample.seconds, source.seconds)
+    line = fitted_line(sample.details, source.details, sample.seconds, source.seconds)
     return line.at(sample.seconds).clip(source.seconds[0], source.seconds[-1]).tolist()

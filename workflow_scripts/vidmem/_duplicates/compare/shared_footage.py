@@ -8,7 +8,7 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
-from functools import cache
+from functools import cache, partial
 from typing import NamedTuple
 
 import numpy as np
@@ -197,7 +197,7 @@ def _tested(segment: Segment, sample: Features, source: Features) -> tuple[str, 
     def shown_at(frame: int) -> int:
         return round(segment.reference_first + (frame - frames.start) * step)
 
-    frames_of = cache(frames_in_files)
+    frames_of = cache(partial(frames_in_files, speed=segment.speed))
     for moments in _moments(segment, sample, source):
         if not tested and not segment.view and _is_other_take(*moments, shown_at):
             return SCENE, None
