@@ -51,6 +51,9 @@ class CachedVerifier(Verifier):
             finding_entry(counter.requests).save((without_ids, ranks, names.index(finding.close_take)))
         return finding
 
+    def is_take(self, match: Match) -> bool:
+        return self._entry(match, "take").get(partial(super().is_take, match))
+
     def is_same_lettering(self, match: Match) -> bool:
         return self._entry(match, "equal").get(partial(super().is_same_lettering, match))
 

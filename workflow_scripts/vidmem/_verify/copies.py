@@ -25,7 +25,7 @@ FrameComparer = Callable[[Pair, float], FrameMatch]
 
 
 class Finding(NamedTuple):
-    """What the pixels say of a pair. All fields but `close_take` and `moves` are columns of the verifier's table.
+    """What the pixels say of a pair. All fields but `close_take` are columns of the verifier's table.
 
     Attributes:
         verified: whether the sample is a copy of the source.
@@ -35,7 +35,6 @@ class Finding(NamedTuple):
         contested: whether the pair agrees, and fails only because a rival explains the sample nearly as well.
         close_take: the id of that rival, if it is one training item.
         mismatch: how loose a copy is; see Pair.mismatch.
-        moves: whether the pair is two moving videos of one scene.
     """
 
     verified: bool
@@ -45,7 +44,6 @@ class Finding(NamedTuple):
     contested: bool = False
     close_take: str = ""
     mismatch: float = math.nan
-    moves: bool = False
 
 
 def judge_pair(
@@ -74,10 +72,10 @@ def judge_pair(
     if agreement.holds or (pair.are_videos and has_same_frames(compare_frames(pair))):
         comparison = compare_with_takes(pair, score, rivals, compare_frames)
         mismatch = math.nan if comparison.has_close_take else _mismatch_of_videos(pair, compare_frames(pair))
-        return _finding(comparison, mismatch)._replace(moves=True)
+        return _finding(comparison, mismatch)
 
     if pair.overlay.shows_one_scene:
-        return Finding(verified=False, scene=True, moves=bool(pair.change))
+        return Finding(verified=False, scene=True)
     template_items = count_template_items(pair, rivals)
     if template_items:
         return Finding(verified=False, shared=template_items)

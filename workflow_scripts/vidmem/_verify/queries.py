@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Collection
+from contextlib import suppress
 from typing import NamedTuple, Protocol
 
 import pandas as pd
@@ -17,7 +18,7 @@ from .tiny_images import PIXEL_CORRELATION
 from .verifier import Verifier
 
 MAX_TESTS_PER_PART = 2
-"""Matches that are tested for one part of a query before it is taken to be no copy."""
+"""Matches that are tested for one part of a query, beside further takes of its scene."""
 MAX_TESTED_SCORE_GAP = 0.15
 """Most by which the GSSCD of a further match of that part may lie below that of the first."""
 MIN_PROPOSED_CORRELATION = 0.8
@@ -116,7 +117,7 @@ def _rows_of_parts(query: Query, verifier: Verifier, relations: Relations) -> li
             if not any(_is_same_part(query, match, row, margin=0) for row in templates):
                 beside_templates.append(match | {"shared": templates[0]["shared"]})
             continue
-        if _is_due(match, earlier):
+        if _is_due(query, match, earlier, verifier):
             tested.append(_tested_row(query, match, verifier, relations))
     if proposed := _proposed_by_pixels(query, tested):
         row = _tested_row(query, proposed, verifier, relations)
@@ -126,7 +127,7 @@ def _rows_of_parts(query: Query, verifier: Verifier, relations: Relations) -> li
     return [best | {"counted": True}, *tested[1:], *beside_templates]
 
 
-def _is_due(match: Match, earlier: list[dict]) -> bool:
+def _is_due(query: Query, match: Match, earlier: list[dict], verifier: Verifier) -> bool:
     """Whether a match is tested, after some others of its part have failed.
 
     SSCD ranks the takes of a scene almost at random. So each of the closest ones is tested, and their evidence chooses.
@@ -135,8 +136,12 @@ def _is_due(match: Match, earlier: list[dict]) -> bool:
         return False
     if len(earlier) < MAX_TESTS_PER_PART:
         return True
-    sources = {row["reference"] for row in earlier}
-    return any(row["moves"] for row in earlier) and match["reference"] not in sources and len(sources) < COMPARED_ITEMS
+    closest = [*dict.fromkeys(other["reference"] for other in query.matches)][:COMPARED_ITEMS]
+    is_new = match["reference"] in closest and all(row["reference"] != match["reference"] for row in earlier)
+    if is_new and verifier.footage.query_fps(query.name) and any(row["scene"] for row in earlier):
+        with suppress(ClipError, VidmemError):
+            return verifier.is_take(match)
+    return False
 
 
 def _nearest_by_pixels(matches: list[Match]) -> list[Match]:

@@ -53,6 +53,11 @@ class Verifier:
             pair, match["score"], self._rivals(match, rivals), self._other_moments(match), self.layouts, self.second_look
         )
 
+    def is_take(self, match: Match) -> bool:
+        """Whether a match shows the scene of its query, and both are videos that move."""
+        pair = self._pair(match)
+        return bool(pair.are_videos and pair.overlay.shows_one_scene and pair.change)
+
     def is_same_lettering(self, match: Match) -> bool:
         """Whether a query without descriptors equals its match."""
         return is_same_lettering(self._pair(match))

@@ -1,4 +1,4 @@
-"""Compare two videos by all frames of their files, and not only by the sampled ones. See `frames_in_files`.
+"""Compare two videos by all frames of their files, and not only by the sampled ones. See `second_look`.
 
 Videos are sampled at a few frames a second. In fast motion or at another speed, the frames of a copy fall between those of
 its source. And only the very same frames tell a duplicate from a close repetition. _align/movement.py measures.
@@ -27,6 +27,8 @@ from .views import View
 
 MIN_UNREGISTERED_SCORE = 0.8
 """GSSCD from which the files of a pair are read, although its matching frames could not be registered."""
+MIN_CLOSEST_CORRELATION = 0.95
+"""Correlation that some pair of sampled frames reaches if two videos have the same frames, and do not move fast."""
 MIN_ROUGH_CORRELATION = 0.4
 """Correlation of the changes of the sampled frames, at the speed that fits them, from which the files are read."""
 TIME_LAPSE_REACH_S = 30.0
@@ -38,7 +40,7 @@ MIN_SLOW_MOTION_STEP = 3
 
 
 def second_look(pair: Pair, score: float) -> FrameMatch:
-    """frames_in_files for a pair of videos with this GSSCD, unless its sampled frames rule out that they are the same.
+    """How two videos with this GSSCD agree, at any speed. Most pairs are ruled out by their sampled frames, which cost less.
 
     Raises:
         ClipError: a file cannot be read again.
@@ -46,34 +48,37 @@ def second_look(pair: Pair, score: float) -> FrameMatch:
     if score < MIN_REDRAWN_SCORE:
         return FrameMatch()
     is_promising = _may_have_same_frames(pair) if pair.overlay.shows_one_scene else score >= MIN_UNREGISTERED_SCORE
-    if is_promising or moves_fast(pair.source.recording, pair.source.frame, SEGMENT_S / 2):
-        return frames_in_files(pair)
-    return FrameMatch()
+    if not is_promising and not moves_fast(pair.source.recording, pair.source.frame, SEGMENT_S / 2):
+        return FrameMatch()
+    closest = _closest_frame(pair)
+    return _match_around(closest, pair) if closest.view.is_nearly_equal else FrameMatch()
 
 
 def _may_have_same_frames(pair: Pair) -> bool:
     """Whether two videos of one scene change alike, or at such different speeds that their sampled frames cannot tell."""
     if not pair.change:
         return False
+    if pixels_agree(pair):
+        return True
     sample, source = pair.frames
+    if correlations_of(sample.details, source.details).max() < MIN_CLOSEST_CORRELATION:
+        return False
     fps = pair.sample.recording.fps
     is_slow_motion = _likeness(sample, MIN_SLOW_MOTION_STEP) > _likeness(source, 1)
-    if pixels_agree(pair) or is_slow_motion or _is_time_lapse(pair):
+    if is_slow_motion or _is_time_lapse(pair):
         return True
     return rough_correlation(sample, source, pair.sample.frame / fps, fps) >= MIN_ROUGH_CORRELATION
 
 
-def frames_in_files(pair: Pair, speed: float | None = None) -> FrameMatch:
-    """How the seconds around the matching frames of two videos agree, at a roughly known speed or at any.
-
-    Raises:
-        ClipError: a file cannot be read again.
-    """
-    sample, source = pair.sample.recording, pair.source.recording
+def frames_in_files(pair: Pair, speed: float) -> FrameMatch:
+    """How two videos agree around their matching frames, at a roughly known speed. Raises ClipError if a file is lost."""
     closest = _closest_frame(pair)
+    return _match_around(closest, pair, speed) if closest.view.is_broad and not closest.view.is_recoloured else FrameMatch()
+
+
+def _match_around(closest: SameFrame, pair: Pair, speed: float | None = None) -> FrameMatch:
+    sample, source = pair.sample.recording, pair.source.recording
     view = closest.view
-    if not view.is_broad or view.is_recoloured:
-        return FrameMatch()
     seconds = np.array(pair.sample.span) / sample.fps
     drawn = _stored(sample, [(seconds[0] + seconds[-1]) / 2], np.ptp(seconds) / 2, view.sample, view, np.eye(2, 3))
     if not speed and _is_time_lapse(pair):
