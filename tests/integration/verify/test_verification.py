@@ -8,6 +8,7 @@ import numpy as np
 import pytest
 from PIL import Image, ImageDraw, ImageFont
 
+import takes
 from long_videos import EDITS, corpus_of, resized, seconds
 from photographs import photograph
 from vidmem._datasets.recording import Recording
@@ -203,6 +204,21 @@ def test_before_one_camera_only_the_same_movement_verifies(findings):
     found = findings(samples, {str(one): gesture(one) for one in range(5)})
     assert verified(found) == {"copy": "2", "backwards": "3"}
     assert found.loc[found["query"] == "new", "scene"].all()
+
+
+def test_other_seconds_of_one_long_recording_are_takes_too_but_the_rounds_of_a_loop_are_not(findings):
+    recording = np.concatenate([takes.repetition(seed, 50)[::3] for seed in range(7)])
+    samples = {"new": takes.repetition(9, 50)[::3], "copy": np.stack([compressed(one, 80) for one in recording[40:56]])}
+    found = findings(samples, {"recording": recording})
+    assert verified(found) == {"copy": "recording"}
+    assert found.loc[found["query"] == "new", "contested"].any()
+    loop = np.concatenate([gesture(2)] * 7)
+    assert verified(findings({"copy": np.stack([*map(compressed, loop[20:36])])}, {"loop": loop})) == {"copy": "loop"}
+
+
+def test_a_frame_of_another_take_is_no_copy_of_videos_that_differ_only_in_what_moves(findings):
+    training = {str(seed): takes.sentence(seed)[::3] for seed in range(4)}
+    assert not verified(findings({"new": takes.sentence(9)[20]}, training))
 
 
 def test_a_movement_that_is_redrawn_some_pixels_off_verifies(findings):

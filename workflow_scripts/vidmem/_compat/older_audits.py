@@ -325,6 +325,10 @@ def _knows_poses(model: Mapping[str, Any]) -> bool:
     return "baseline" in model["content"].get("verified", ())
 
 
+def _knows_takes(model: Mapping[str, Any]) -> bool:
+    return "recall" in model["content"]
+
+
 def _knows_versions(model: Mapping[str, Any]) -> bool:
     return "n_versions" in model.get("training_sources", ())
 
@@ -346,6 +350,11 @@ def rule_note(now: Mapping[str, Any], before: Mapping[str, Any]) -> str:
         changes.append(
             "since 0.7.0 a shared pose is no copy and no version, tiny images are also searched by pixels, "
             "and copies are weighed against real items"
+        )
+    if _knows_takes(now) != _knows_takes(before) and _is_verified(now) and _is_verified(before):
+        changes.append(
+            "since 0.8.0 another take of a scene, or a flat drawing in other colours, is no copy and no version, "
+            "copies verify at any speed, and a single copy must be significantly closer than real items"
         )
     return "; ".join(f"the rule changed: {change}" for change in changes)
 

@@ -9,7 +9,7 @@ from .layout import Layout, LayoutMatcher
 from .pairs import MAX_DIFFERING, Pair
 
 MIN_CHANGE_EVIDENCE = 0.31
-"""Pair.evidence from which two moving videos show the same events. The closest other take in the labelled sets has 0.29."""
+"""Pair.evidence from which two moving videos may show the same events. Other takes can have more; see next_take.py."""
 MIN_PIXEL_AGREEMENT = 0.8
 """Fraction of their detail in which two images must agree for the pixels to settle it. Below it, the layout decides."""
 MIN_REDRAWN_SCORE = 0.5
@@ -70,8 +70,8 @@ def needs_layout(pair: Pair) -> bool:
 
 
 def is_same_footage(pair: Pair) -> bool:
-    """Whether the pixels agree everywhere, as those of duplicates do. Either both sides move, or neither does."""
-    return pair.moving_sides != 1 and pixels_agree(pair) and pair.differing <= MAX_DIFFERING
+    """Whether the pixels of a still pair agree everywhere, as those of duplicates do. Moving ones need the same frames."""
+    return pair.moving_sides != 1 and not pair.change and pixels_agree(pair) and pair.overlay.differing <= MAX_DIFFERING
 
 
 def is_same_lettering(pair: Pair) -> bool:

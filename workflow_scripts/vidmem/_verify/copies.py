@@ -62,7 +62,7 @@ def judge_pair(
     Args:
         score: GSSCD of the pair.
         rivals: the other training items that the search found for the sample, best first. Only those needed are read.
-        other_moments: other frames of the source video that resemble the matching one.
+        other_moments: other moments of the source video that resemble the matching one.
         layouts: None if the network has no suitable feature map. Pixels alone then decide.
     """
     compare_frames = cache(lambda videos: second_look(videos, score) if second_look else FrameMatch())
@@ -70,7 +70,7 @@ def judge_pair(
     if agreement.holds and not pair.change:
         return _finding(compare_with_rivals(pair, score, agreement, rivals, other_moments, layouts), pair.mismatch)
     if agreement.holds or (pair.are_videos and has_same_frames(compare_frames(pair))):
-        comparison = compare_with_takes(pair, score, rivals, compare_frames)
+        comparison = compare_with_takes(pair, score, rivals, other_moments, compare_frames)
         mismatch = math.nan if comparison.has_close_take else _mismatch_of_videos(pair, compare_frames(pair))
         return _finding(comparison, mismatch)
 

@@ -6,7 +6,8 @@ No constant separates copies from other takes. Two push-ups of one person agree 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from itertools import takewhile
+from contextlib import suppress
+from itertools import chain, takewhile
 
 from .._align.movement import FrameMatch
 from ..errors import ClipError, VidmemError
@@ -39,29 +40,31 @@ def has_same_frames(frames: FrameMatch, max_differing: float = MAX_NEAR_DIFFERIN
     return frames.is_same and frames.differing <= max_differing
 
 
-def compare_with_takes(pair: Pair, score: float, rivals: Iterable[Rival], second_look: SecondLook) -> RivalComparison:
-    """Compare a moving sample that agrees with its source with one rival after another.
+def compare_with_takes(
+    pair: Pair, score: float, rivals: Iterable[Rival], other_moments: Iterable[Rival], second_look: SecondLook
+) -> RivalComparison:
+    """Compare a moving sample that agrees with its source with one rival after another; see judge_pair.
 
     The source beats a rival by its lead in evidence, or by having the sample's very frames, clearly more closely.
-    A rival with the frames of the source is its duplicate.
+    A rival with the frames of the source is its duplicate, or another round of a loop.
     """
     duplicates = []
     beaten = 0
-    for rival in takewhile(lambda rival: rival.score >= least_take_score(score), rivals):
-        if rival.is_version:
-            continue
-        try:
+    items = takewhile(lambda rival: rival.score >= least_take_score(score) and beaten < MAX_RIVALS, rivals)
+    for rival in chain((item for item in items if not item.is_version), other_moments):
+        with suppress(VidmemError, ClipError):  # a lost file cancels no copy
             take = rival.paired_with(pair.sample)
-            if take.are_videos and not is_far_ahead(pair.change_evidence, take.change_evidence):
-                if has_same_frames(second_look(Pair(pair.source, take.source)), MAX_DIFFERING):
-                    duplicates.append(rival.name)
-                    continue
-                frames = second_look(pair)
-                if not has_same_frames(frames) or frames.distance >= MAX_FRAME_DISTANCE_RATIO * second_look(take).distance:
-                    return RivalComparison(has_close_take=True, close_take=rival.name)
-        except (VidmemError, ClipError):  # a lost file cancels no copy
-            continue
-        beaten += 1
-        if beaten == MAX_RIVALS:
-            break
-    return RivalComparison(has_close_take=False, duplicates=tuple(duplicates))
+            if not take.are_videos or is_far_ahead(pair.change_evidence, take.change_evidence):
+                beaten += 1
+            elif has_same_frames(second_look(Pair(pair.source, take.source)), MAX_DIFFERING):
+                duplicates.append(rival.name)
+            elif _has_closer_frames(pair, take, second_look):
+                beaten += 1
+            else:
+                return RivalComparison(has_close_take=True, close_take=rival.name)
+    return RivalComparison(has_close_take=False, duplicates=tuple(filter(None, duplicates)))
+
+
+def _has_closer_frames(pair: Pair, take: Pair, second_look: SecondLook) -> bool:
+    frames = second_look(pair)
+    return has_same_frames(frames) and frames.distance < MAX_FRAME_DISTANCE_RATIO * second_look(take).distance

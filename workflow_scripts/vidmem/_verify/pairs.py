@@ -179,13 +179,6 @@ class Pair:
         differs = self._distances > MIN_DIFFERING_DISTANCE
         return float((is_static & differs)[self.inside].mean())
 
-    @property
-    def differing(self) -> float:
-        """Fraction of the pixels that differ over the segment of the `change`; without one, Overlay.differing."""
-        if not self.change:
-            return self.overlay.differing
-        return float((self._distances > MIN_DIFFERING_DISTANCE).mean())
-
     def distance_within(self, mask: np.ndarray) -> np.floating:
         """Euclidean norm of the local distances between sample and source, over a mask with the shape of `inside`."""
         return np.linalg.norm(self._distances[mask])

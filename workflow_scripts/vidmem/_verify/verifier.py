@@ -5,9 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from functools import lru_cache, partial
+from itertools import islice
 
 import numpy as np
 
+from .._align.movement import SEGMENT_S
 from .._datasets.recording import Recording
 from .._search.references import ReferenceShards
 from .agreement import is_same_lettering, pixels_agree
@@ -102,7 +104,7 @@ class Verifier:
         return self._pair(rival | {"query_frame": match["query_frame"]})
 
     def _other_moments(self, match: Match) -> Iterator[Rival]:
-        """The keyframes of the source that resemble its matching frame most, without repeating it or each other."""
+        """The moments of the source that resemble the matching one most: single frames, or seconds if the pair moves."""
         name = match["reference"]
         video = self.footage.recording("reference", name)
         if video.frames == 1:
@@ -110,11 +112,32 @@ class Verifier:
         frames, descriptors = keyframes_of(self.references.shard(self.references.number_of(name)), name)
         matching = np.abs(frames - match["reference_frame"]).argmin()
         scores = descriptors @ descriptors[matching]
-        chosen: list[int] = []
-        for index in np.argsort(-scores, kind="stable"):
-            if scores[index] < MIN_OTHER_MOMENT_SCORE or len(chosen) == MAX_RIVALS:
-                return
-            closest_known = (descriptors[chosen] @ descriptors[index]).max(initial=scores[index])
-            if closest_known < MAX_OTHER_MOMENT_SCORE:
-                chosen.append(int(index))
-                yield Rival("", 0.0, partial(self.footage.single_frame, video, int(frames[index])))
+        ranked = [int(index) for index in np.argsort(-scores, kind="stable") if scores[index] >= MIN_OTHER_MOMENT_SCORE]
+        pair = self._pair(match)
+        if pair.change:
+            positions = _other_seconds(name, pair.source, frames[ranked].tolist())
+            reads = [partial(self.footage.moment, position) for position in islice(positions, MAX_RIVALS)]
+        else:
+            distinct = _distinct_keyframes(ranked, descriptors, scores)
+            reads = [partial(self.footage.single_frame, video, int(frames[index])) for index in islice(distinct, MAX_RIVALS)]
+        yield from (Rival("", 0.0, read) for read in reads)
+
+
+def _distinct_keyframes(ranked: Iterable[int], descriptors: np.ndarray, scores: np.ndarray) -> Iterator[int]:
+    """The indices of those keyframes that repeat neither an earlier one, nor the frame with which they have some scores."""
+    chosen: list[int] = []
+    for index in ranked:
+        if (descriptors[chosen] @ descriptors[index]).max(initial=scores[index]) < MAX_OTHER_MOMENT_SCORE:
+            chosen.append(index)
+            yield index
+
+
+def _other_seconds(name: str, source: Moment, frames: Iterable[int]) -> Iterator[Position]:
+    """The seconds around those frames that lie outside a moment and the earlier ones. A long recording holds many takes."""
+    video = source.recording
+    taken = [source.span]
+    for frame in frames:
+        within = range(source.span.start) if frame < source.span.start else range(source.span.stop, video.frames)
+        if len(within) >= SEGMENT_S * video.fps and not any(frame in span for span in taken):
+            taken.append(Moment(video, frame, SOURCE_REACH_S, within).span)
+            yield Position("reference", name, frame, within)

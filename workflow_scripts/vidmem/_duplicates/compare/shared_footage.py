@@ -221,7 +221,7 @@ def _tested(segment: Segment, sample: Features, source: Features) -> tuple[str, 
         return SCENE * bool(scenes), None
 
     distance = _distance_where_moving(map(frames_of, tested))
-    if distance is None and all(not pair.change and is_same_footage(pair) for pair in tested):
+    if distance is None and all(map(is_same_footage, tested)):
         return IDLE, View.of(best.overlay)
     if distance is not None and distance > MAX_NEAR_DISTANCE:
         return SCENE * bool(scenes), None
