@@ -35,6 +35,14 @@ def test_another_take_agrees_with_its_best_match_but_no_better_than_with_the_nex
     assert all(finding.scene and not finding.verified for finding in findings)
 
 
+def test_without_a_second_take_an_exercise_is_contested_by_its_own_reverse(tmp_path):
+    source, other = (write(tmp_path / f"{seed}.mp4", repetition(seed)) for seed in range(2))
+    assert judged(other, source).contested
+    copy = judged(write(tmp_path / "copy.mp4", repetition(0)[4:52:3], 8), source)
+    assert copy.verified
+    assert copy.mismatch < 0.05
+
+
 def test_a_copy_verifies_with_its_source_alone_and_a_repost_is_no_rival(scene, tmp_path):
     draw, (source, *others) = scene
     sample = write(tmp_path / "sample.mp4", draw(0)[4:52:3], 8)

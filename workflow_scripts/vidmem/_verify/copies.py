@@ -91,10 +91,11 @@ def _finding(comparison: RivalComparison, mismatch: float) -> Finding:
 
 
 def _mismatch_of_videos(pair: Pair, frames: FrameMatch) -> float:
-    """The sampled frames of an exact copy may fall between those of its source. The same frames make it a close one."""
+    """Only the same frames make a copy close. Its evidence may be lower than that of a close repetition."""
     if has_same_frames(frames):
         return min(pair.mismatch, MAX_CLOSE_MISMATCH * frames.distance)
-    return pair.mismatch
+    were_compared = frames.levels > 0 and pair.evidence < 1
+    return max(pair.mismatch, MAX_CLOSE_MISMATCH) if were_compared else pair.mismatch
 
 
 def _is_common_pose(pair: Pair) -> bool:

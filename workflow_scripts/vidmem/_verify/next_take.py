@@ -48,6 +48,8 @@ def compare_with_takes(
     The source beats a rival by its lead in evidence, or by having the sample's very frames, clearly more closely.
     A rival with the frames of the source is its duplicate, or another round of a loop.
     """
+    if _repeats_itself(pair) and not has_same_frames(second_look(pair)):
+        return RivalComparison(has_close_take=True)
     duplicates = []
     beaten = 0
     items = takewhile(lambda rival: rival.score >= least_take_score(score) and beaten < MAX_RIVALS, rivals)
@@ -63,6 +65,12 @@ def compare_with_takes(
             else:
                 return RivalComparison(has_close_take=True, close_take=rival.name)
     return RivalComparison(has_close_take=False, duplicates=tuple(filter(None, duplicates)))
+
+
+def _repeats_itself(pair: Pair) -> bool:
+    """Whether the source explains the sample nearly as well backwards, as an exercise does. Every pair has this rival."""
+    backwards = pair.reversed_evidence
+    return pair.evidence < 1 and backwards >= MIN_CHANGE_EVIDENCE and not is_far_ahead(pair.evidence, backwards)
 
 
 def _has_closer_frames(pair: Pair, take: Pair, second_look: SecondLook) -> bool:

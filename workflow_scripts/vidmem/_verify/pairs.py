@@ -117,12 +117,20 @@ class Pair:
         """The segment over which both videos change most alike; None unless both move, and have MIN_CHANGE_FRAMES."""
         if self.moving_sides < 2 or min(self._shots.correlations.shape) < MIN_CHANGE_FRAMES:
             return None
-        correlations = self._shots.correlations
+        return self._shared_change(slice(None))
+
+    @property
+    def reversed_evidence(self) -> float:
+        """The score of the change if the source ran in the other direction; 0 without a `change`."""
+        return self._shared_change(slice(None, None, -1)).score if self.change else 0.0
+
+    def _shared_change(self, order: slice) -> Change:
+        correlations = self._shots.correlations[:, order]
         if self.overlay.correlation >= NEARLY_EQUAL_CORRELATION and self.overlay.differing <= MAX_DIFFERING:
             correlations = np.maximum(correlations, self.overlay.correlation)
         fps = self.sample.recording.fps
         step = self.source.recording.fps / fps
-        return shared_change(self._shots.sample_coarse, self._shots.source_coarse, correlations, step, fps)
+        return shared_change(self._shots.sample_coarse, self._shots.source_coarse[order], correlations, step, fps)
 
     @cached_property
     def evidence(self) -> float:
