@@ -16,9 +16,9 @@ from vidmem._verify.rivals import Rival
 SCORE = 0.9
 
 
-def judged(sample, source, rivals=(), seconds=(1, 1), look=second_look):
-    others = [Rival(file.stem, SCORE, partial(moment_of, file, seconds[1], 3)) for file in rivals]
-    return judge_pair(Pair(moment_of(sample, seconds[0], 2), moment_of(source, seconds[1], 3)), SCORE, others, [], None, look)
+def judged(sample, source, rivals=(), seconds=(1, 1), look=second_look, score=SCORE):
+    others = [Rival(file.stem, score, partial(moment_of, file, seconds[1], 3)) for file in rivals]
+    return judge_pair(Pair(moment_of(sample, seconds[0], 2), moment_of(source, seconds[1], 3)), score, others, [], None, look)
 
 
 @pytest.fixture(scope="module", params=[sentence, repetition])
@@ -38,7 +38,7 @@ def test_another_take_agrees_with_its_best_match_but_no_better_than_with_the_nex
 def test_without_a_second_take_an_exercise_is_contested_by_its_own_reverse(tmp_path):
     source, other = (write(tmp_path / f"{seed}.mp4", repetition(seed)) for seed in range(2))
     assert judged(other, source).contested
-    copy = judged(write(tmp_path / "copy.mp4", repetition(0)[4:52:3], 8), source)
+    copy = judged(write(tmp_path / "copy.mp4", repetition(0)[4:52:3], 8), source, score=0.4)
     assert copy.verified
     assert copy.mismatch < 0.05
 

@@ -65,6 +65,6 @@ def test_unrelated_movement_and_a_still_video_have_no_same_frames(stream):
 
 
 def test_a_short_segment_must_agree_more_closely():
-    assert FrameMatch(correlation=0.8, displacement=0.05, seconds=2).is_same
-    assert not FrameMatch(correlation=0.8, displacement=0.05, seconds=0.5).is_same
+    assert FrameMatch(correlation=0.8, unshared=0.1, displacement=0.05, seconds=2).is_same
+    assert not FrameMatch(correlation=0.8, unshared=0.1, displacement=0.05, seconds=0.5).is_same
     assert not FrameMatch().is_same

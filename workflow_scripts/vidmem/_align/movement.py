@@ -30,8 +30,14 @@ MIN_FRAME_CORRELATION = 0.75
 """Correlation of the changes from which frames may be the same. Another sentence of one speaker has less."""
 MAX_DISPLACEMENT = 0.06
 """Pixels of the grid by which the moving parts of the same frames lie apart. Another repetition of an exercise has more."""
-DISPLACEMENT_SIDE = 11
-"""Side of the squares in which a displacement is estimated, in pixels of the grid."""
+MAX_UNSHARED = 0.35
+"""Fraction of the movement at any one place that the same frames do not share. Copies by an autoencoder reach 0.29."""
+MAX_REPOST_UNSHARED = 0.22
+"""The same for two real files. Heavy compression reaches 0.17, and other sentences of one speaker come down to 0.27."""
+PLACE_SIDE = 11
+"""Side of the squares in which movements are compared, in pixels of the grid."""
+NOISE_CHANGE_LEVELS = 3.0
+"""Grey levels by which compression changes a place from frame to frame."""
 NOISE_SHIFT_SHARE = 0.2
 """Fraction of the energy of noise or compression in such a square that a shift explains by chance."""
 MAX_TIME_ERROR_S = 0.06
@@ -67,6 +73,8 @@ class FrameMatch(NamedTuple):
 
     Attributes:
         correlation: of their changes, where both move, in the weakest half of the segment; -1..1.
+        unshared: fraction of the movement that they do not share, at the place where it is largest; 0..2.
+            It is 0 if graphics cover a part of one video, because their edges would decide it.
         displacement: root mean square of the local shifts that remain between their moving parts, in pixels of the grid.
         differing: fraction of the pixels at which a pair of frames differs, whether it moves there or not.
         levels: standard deviation over time, in grey levels, at the place where both move most.
@@ -74,6 +82,7 @@ class FrameMatch(NamedTuple):
     """
 
     correlation: float = 0.0
+    unshared: float = 1.0
     displacement: float = math.inf
     differing: float = 1.0
     levels: float = 0.0
@@ -81,17 +90,22 @@ class FrameMatch(NamedTuple):
 
     @property
     def distance(self) -> float:
-        """The worse of correlation and displacement, on one scale: 0 for equal frames, and 1 at the limit of the same ones.
+        """The worst of the three measures, on one scale: 0 for equal frames, and 1 at the limit of the same ones.
 
-        It grows for a segment under SEGMENT_S, because two takes agree more easily for a moment.
+        Two of them weigh more in a segment under SEGMENT_S, because two takes agree more easily for a moment.
         """
         worse = max((1 - self.correlation) / (1 - MIN_FRAME_CORRELATION), self.displacement / MAX_DISPLACEMENT)
-        return worse / math.sqrt(np.clip(self.seconds / SEGMENT_S, 1e-6, 1))
+        return max(worse / math.sqrt(np.clip(self.seconds / SEGMENT_S, 1e-6, 1)), self.unshared / MAX_UNSHARED)
 
     @property
     def is_same(self) -> bool:
         """Whether the two videos have the same frames where they move."""
         return self.distance <= 1
+
+    @property
+    def is_repost(self) -> bool:
+        """Whether two real files have the same frames. No model has drawn either, so they agree more closely in each place."""
+        return self.is_same and self.unshared <= MAX_REPOST_UNSHARED
 
 
 def match_frames(
@@ -122,13 +136,16 @@ def match_frames(
     registered = at_contrast_of(drawn, np.stack([*map(_moved, shown, drifts)]) * inside)
     # The changes are taken before that, or the source would seem to follow each nod of the sample.
     source_changes = np.stack([*map(_moved, _changes(shown, line, fps), drifts)]) * inside
+    changes = _changes(drawn, line, fps)
     variances = _shared_variances(drawn, shown)
+    is_uncovered = _uncovered(drawn, registered)
     return FrameMatch(
-        correlation=_weakest_correlation(_changes(drawn, line, fps), source_changes, variances),
-        displacement=_displacement(drawn, registered),
+        correlation=_weakest_correlation(changes, source_changes, variances),
+        unshared=_unshared_movement(changes, source_changes) if is_uncovered.all() else 0.0,
+        displacement=_displacement(drawn, registered, is_uncovered),
         differing=float(np.mean([distances(*pair) > MIN_DIFFERING_DISTANCE for pair in zip(drawn, registered)])),
         levels=math.sqrt(variances.max()),
-        seconds=len(rows) / fps * min(1.0, abs(line.speed)),
+        seconds=(np.ptp(sample.seconds[rows]) + 1 / fps) * min(1.0, abs(line.speed)),
     )
 
 
@@ -168,7 +185,7 @@ def _shown_frames(
     rows = ranked[np.unique(ticks[ranked], return_index=True)[1]]
 
     count = math.ceil(min(len(rows), SEGMENT_S * fps / np.clip(abs(line.speed), 1e-6, 1)))
-    if count < max(MIN_CHANGE_FRAMES, min(len(np.unique(ticks)), SEGMENT_S * fps) / 2):
+    if count < max(2, min(len(np.unique(ticks)), SEGMENT_S * fps) / 2):
         return line, rows[:0], rows[:0]
     rows = np.sort(rows[np.argsort(np.abs(sample.seconds[rows] - second), kind="stable")[:count]])
     columns = near_line[rows].argmax(axis=1)
@@ -194,6 +211,12 @@ def _shared_variances(sample: np.ndarray, source: np.ndarray) -> np.ndarray:
     return np.minimum(*(local_mean(frames.var(axis=0), 5) for frames in (sample, source))).clip(0)
 
 
+def _uncovered(sample: np.ndarray, source: np.ndarray) -> np.ndarray:
+    """Where the mean frames agree, bool [h, w]. Lettering or a logo in one video distorts the movement beside it."""
+    is_covered = distances(sample.mean(axis=0), source.mean(axis=0)) > MIN_DIFFERING_DISTANCE
+    return local_mean(is_covered.astype(np.float32)) < 1e-3
+
+
 def _changes(frames: np.ndarray, line: Line, fps: float) -> np.ndarray:
     """The differences of the frames of a segment that lie LAG_S apart in both videos: float32 [n, h, w] to [n - lag, h, w]."""
     lag = max(1, round(min(LAG_S * fps / np.clip(abs(line.speed), 1e-6, 1), len(frames) // MIN_LAGS_PER_VIDEO)))
@@ -210,7 +233,17 @@ def _weakest_correlation(own: np.ndarray, other: np.ndarray, weights: np.ndarray
     return float((halves[:, 0] / np.sqrt(halves[:, 1] * halves[:, 2] + 1e-6)).min())
 
 
-def _displacement(sample: np.ndarray, source: np.ndarray) -> float:
+def _unshared_movement(own: np.ndarray, other: np.ndarray) -> float:
+    """FrameMatch.unshared of paired changes, float32 [n, h, w]. A ticker in both videos does not vouch for the lips above it.
+
+    Only the weaker of two movements can be shared, so a place that is still in one video costs nothing.
+    """
+    shared, *energies = (local_mean(product.mean(axis=0), PLACE_SIDE) for product in (own * other, own**2, other**2))
+    weaker = np.minimum(*energies)
+    return float(((weaker - shared) / (weaker + NOISE_CHANGE_LEVELS**2)).max())
+
+
+def _displacement(sample: np.ndarray, source: np.ndarray, mask: np.ndarray) -> float:
     """The local shifts between paired frames, by the equations of Lucas and Kanade (IJCAI 1981); see FrameMatch.
 
     Noise, blur and compression change a moving part without shifting it. What differs in all frames alike is left out.
@@ -221,11 +254,11 @@ def _displacement(sample: np.ndarray, source: np.ndarray) -> float:
         down, across = np.gradient((one + other) / 2)
         difference = own - theirs
         products = across**2, across * down, down**2, across * difference, down * difference
-        xx, xy, yy, xd, yd = (local_mean(product, DISPLACEMENT_SIDE) for product in products)
+        xx, xy, yy, xd, yd = (local_mean(product, PLACE_SIDE) for product in products)
         xx, yy = xx + FLAT_LEVELS**2 / 4, yy + FLAT_LEVELS**2 / 4  # a flat square has no shift
-        movement = np.minimum(local_mean(own**2), local_mean(theirs**2))
+        movement = mask * np.minimum(local_mean(own**2), local_mean(theirs**2))
         by_shift = (yy * xd**2 - 2 * xy * xd * yd + xx * yd**2) / (xx * yy - xy**2)
-        by_chance = NOISE_SHIFT_SHARE * local_mean(difference**2, DISPLACEMENT_SIDE)
+        by_chance = NOISE_SHIFT_SHARE * local_mean(difference**2, PLACE_SIDE)
         explained += float((movement * (by_shift - by_chance)).sum())
         steepness += float((movement * (xx + yy)).sum())
     return math.sqrt(max(0.0, explained) / steepness)

@@ -134,7 +134,7 @@ def _span_by_frames(one: Features, other: Features) -> Span | None:
     )
     if not (pair.overlay.is_broad and pair.change and pair.change.score >= MIN_CHANGE_EVIDENCE):
         return None  # this spares most other takes the decoding of all their frames
-    if not frames_in_files(pair, speed=1).is_same:
+    if not frames_in_files(pair, speed=1).is_repost:
         return None
     (frame,) = at_keyframes(one, other, [(row, column)])
     ahead_s = frame.seconds[1] - frame.seconds[0]

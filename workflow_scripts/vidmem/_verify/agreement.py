@@ -71,7 +71,7 @@ def needs_layout(pair: Pair) -> bool:
 
 def is_same_footage(pair: Pair) -> bool:
     """Whether the pixels of a still pair agree everywhere, as those of duplicates do. Moving ones need the same frames."""
-    return pair.moving_sides != 1 and not pair.change and pixels_agree(pair) and pair.overlay.differing <= MAX_DIFFERING
+    return not pair.moving_sides and pixels_agree(pair) and pair.overlay.differing <= MAX_DIFFERING
 
 
 def is_same_lettering(pair: Pair) -> bool:

@@ -94,8 +94,7 @@ def _mismatch_of_videos(pair: Pair, frames: FrameMatch) -> float:
     """Only the same frames make a copy close. Its evidence may be lower than that of a close repetition."""
     if has_same_frames(frames):
         return min(pair.mismatch, MAX_CLOSE_MISMATCH * frames.distance)
-    were_compared = frames.levels > 0 and pair.evidence < 1
-    return max(pair.mismatch, MAX_CLOSE_MISMATCH) if were_compared else pair.mismatch
+    return pair.mismatch if pair.evidence == 1 else max(pair.mismatch, MAX_CLOSE_MISMATCH)
 
 
 def _is_common_pose(pair: Pair) -> bool:

@@ -87,7 +87,7 @@ class Footage:
         """Read a frame with the seconds around it."""
         side, name, frame, within, direction = position
         reach_s = SAMPLE_REACH_S if side == "query" else SOURCE_REACH_S
-        with self._counting_failures():
+        with self.counting_failures():
             unread = Moment(self.recording(side, name), frame, reach_s, within, direction)
             key = (side, name, unread.span, direction)
             self._held[key] = self._held.pop(key, unread)  # the span that was used last comes last
@@ -97,11 +97,12 @@ class Footage:
 
     def single_frame(self, video: Recording, frame: int) -> Moment:
         """Read one frame of a video, as if it were an image."""
-        with self._counting_failures():
+        with self.counting_failures():
             return Moment(video, frame, reach_s=0).at(frame)
 
     @contextmanager
-    def _counting_failures(self) -> Iterator[None]:
+    def counting_failures(self) -> Iterator[None]:
+        """Add to `failed_reads` if a block, or a decorated function, cannot read a file."""
         try:
             yield
         except (VidmemError, ClipError):

@@ -35,9 +35,9 @@ def is_far_ahead(evidence: float, next_evidence: float) -> bool:
     return lead >= max(MIN_CHANGE_EVIDENCE, next_evidence)
 
 
-def has_same_frames(frames: FrameMatch, max_differing: float = MAX_NEAR_DIFFERING) -> bool:
+def has_same_frames(frames: FrameMatch) -> bool:
     """Whether two videos have the same frames, also where they stand still. Two subjects can share a moving backdrop."""
-    return frames.is_same and frames.differing <= max_differing
+    return frames.is_same and frames.differing <= MAX_NEAR_DIFFERING
 
 
 def compare_with_takes(
@@ -55,16 +55,22 @@ def compare_with_takes(
     items = takewhile(lambda rival: rival.score >= least_take_score(score) and beaten < MAX_RIVALS, rivals)
     for rival in chain((item for item in items if not item.is_version), other_moments):
         with suppress(VidmemError, ClipError):  # a lost file cancels no copy
+            if not rival.read().is_video:  # an image shows no events, and takes no place of a rival that does
+                continue
             take = rival.paired_with(pair.sample)
-            if not take.are_videos or is_far_ahead(pair.change_evidence, take.change_evidence):
+            if is_far_ahead(pair.change_evidence, take.change_evidence):
                 beaten += 1
-            elif has_same_frames(second_look(Pair(pair.source, take.source)), MAX_DIFFERING):
+            elif _is_duplicate(second_look(Pair(pair.source, take.source))):
                 duplicates.append(rival.name)
             elif _has_closer_frames(pair, take, second_look):
                 beaten += 1
             else:
                 return RivalComparison(has_close_take=True, close_take=rival.name)
     return RivalComparison(has_close_take=False, duplicates=tuple(filter(None, duplicates)))
+
+
+def _is_duplicate(frames: FrameMatch) -> bool:
+    return frames.is_repost and frames.differing <= MAX_DIFFERING
 
 
 def _repeats_itself(pair: Pair) -> bool:

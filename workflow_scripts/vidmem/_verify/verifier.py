@@ -50,10 +50,9 @@ class Verifier:
         Args:
             rivals: the best match of its query with each other training item, best first.
         """
-        pair = self._pair(match)
-        return judge_pair(
-            pair, match["score"], self._rivals(match, rivals), self._other_moments(match), self.layouts, self.second_look
-        )
+        others = self._rivals(match, rivals), self._other_moments(match)
+        second_look = self.second_look and self.footage.counting_failures()(self.second_look)
+        return judge_pair(self._pair(match), match["score"], *others, self.layouts, second_look)
 
     def is_take(self, match: Match) -> bool:
         """Whether a match shows the scene of its query, and both are videos that move."""

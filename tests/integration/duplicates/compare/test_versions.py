@@ -186,6 +186,30 @@ def test_another_take_is_no_duplicate_and_no_version_but_a_repost_is_both(tmp_pa
         assert link_between(features(original), features(repost)).is_version, name
 
 
+def with_ticker(frames):
+    band = np.asarray(PHOTOGRAPH)[100:114]
+    return np.stack([np.vstack([frame[:-14], band[:, 3 * step :][:, : takes.SIDE]]) for step, frame in enumerate(frames)])
+
+
+OTHER_SENTENCES = {
+    "above one ticker": lambda seed: with_ticker(takes.sentence(seed)),
+    "after the same first words": lambda seed: np.concatenate([takes.sentence(9, 72), takes.sentence(seed, 72)]),
+    "of three sampled frames": lambda seed: takes.sentence(seed, 9),
+}
+
+
+@pytest.mark.parametrize("kind", OTHER_SENTENCES)
+def test_what_two_takes_have_in_common_drops_neither(tmp_path, kind):
+    one, other = (takes.write(tmp_path / f"{seed}.mp4", OTHER_SENTENCES[kind](seed)) for seed in range(2))
+    assert relation(one, other) != "duplicate"
+    assert relation(one, takes.write(tmp_path / "repost.mp4", OTHER_SENTENCES[kind](0), crf=23)) == "duplicate"
+
+
+def test_an_animation_of_three_frames_has_duplicates(tmp_path):
+    files = (takes.write(tmp_path / f"{crf}.mp4", takes.repetition(0)[:30:10], 2, crf) for crf in (18, 24))
+    assert relation(*files) == "duplicate"
+
+
 def test_a_video_and_its_reverse_both_stay(tmp_path):
     frames = seconds("one", 3, 5)
     assert (

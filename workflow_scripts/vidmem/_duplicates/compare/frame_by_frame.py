@@ -45,7 +45,7 @@ def second_look(pair: Pair, score: float) -> FrameMatch:
     Raises:
         ClipError: a file cannot be read again.
     """
-    if score < MIN_REDRAWN_SCORE:
+    if score < MIN_REDRAWN_SCORE and not pixels_agree(pair):
         return FrameMatch()
     is_promising = _may_have_same_frames(pair) if pair.overlay.shows_one_scene else score >= MIN_UNREGISTERED_SCORE
     if not is_promising and not moves_fast(pair.source.recording, pair.source.frame, SEGMENT_S / 2):

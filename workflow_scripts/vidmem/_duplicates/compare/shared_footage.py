@@ -8,7 +8,6 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
-from functools import cache, partial
 from typing import NamedTuple
 
 import numpy as np
@@ -43,7 +42,7 @@ MAX_OWN_S, MIN_COVERED = 0.25, 0.95
 """A video lies within another if at most so many seconds at either end are its own, and this share of it is aligned."""
 MOVING, IDLE = "moving", "idle"
 MIN_SURE_CHANGE, CLEAR_CHANGE = 0.5, 0.8
-"""Evidence from which a contradiction leaves a doubt, and from which none is sought in videos that have the same frames."""
+"""Evidence from which a contradiction leaves a doubt, and from which none is sought."""
 MAX_NEAR_DISTANCE = 1.4
 """FrameMatch.distance up to which heavy compression may be all that keeps two videos from having the same frames."""
 MAX_CONTRADICTING_S = 0.3
@@ -170,7 +169,7 @@ def _moments(segment: Segment, sample: Features, source: Features) -> Iterator[t
     shown = [frame for frame in sample.keyframes[sample.descriptors.any(axis=1)].tolist() if frame in own]
     tested = [*dict.fromkeys(end(shown, key=scores.__getitem__, default=own[len(own) // 2]) for end in (min, max))]
     for frame in (own[len(own) * sixth // 6] for sixth in (3, 1, 5)):
-        tested += [frame] * all(abs(frame - other) > SEGMENT_S * sample.recording.fps for other in tested)
+        tested += [frame] * all(abs(frame - other) > SEGMENT_S / 2 * sample.recording.fps for other in tested)
     for frame in tested if theirs else ():
         other = min(max(round(segment.reference_first + (frame - own.start) * step), theirs[0]), theirs[-1])
         moment = Moment(sample.recording, frame, SAMPLE_REACH_S, own, int(np.sign(step)))
@@ -197,14 +196,10 @@ def _tested(segment: Segment, sample: Features, source: Features) -> tuple[str, 
     def shown_at(frame: int) -> int:
         return round(segment.reference_first + (frame - frames.start) * step)
 
-    frames_of = cache(partial(frames_in_files, speed=segment.speed))
     for moments in _moments(segment, sample, source):
         if not tested and not segment.view and _is_other_take(*moments, shown_at):
             return SCENE, None
-        tested.append(pair := Pair(*moments))
-        # The first test is where they agree least. Clear changes there hold under new subtitles, too.
-        if len(tested) == 1 and pair.change_evidence >= CLEAR_CHANGE and frames_of(pair).is_same:
-            return MOVING, View.of(pair.overlay)
+        tested.append(Pair(*moments))
 
     def second_look() -> list[View]:
         probed = dict.fromkeys([tested[0].sample.frame, *(frames[len(frames) * sixth // 6] for sixth in (3, 1, 5))])
@@ -213,35 +208,41 @@ def _tested(segment: Segment, sample: Features, source: Features) -> tuple[str, 
 
     scenes = [pair for pair in tested if pair.overlay.shows_one_scene and not pair.is_recoloured]
     best = max(scenes or tested, key=lambda pair: pair.overlay.correlation, default=None)
-    if best and scenes and contradicting_seconds(best, frames, shown_at) > MAX_CONTRADICTING_S:
+    if not best or not (segment.fit >= SURE_CORRELATION or any(map(pixels_agree, scenes))):
+        return SCENE * bool(scenes), None
+    # The first test is where they agree least. Clear changes there hold under new subtitles, too.
+    may_contradict = scenes and tested[0].change_evidence < CLEAR_CHANGE
+    if may_contradict and contradicting_seconds(best, frames, shown_at) > MAX_CONTRADICTING_S:
         # Thumbnails also contradict each other at the rim of an inset picture.
         is_open = all(pair.change and pair.evidence >= MIN_SURE_CHANGE for pair in tested) and are_equal(second_look())
         return NEAR if is_open else SCENE, None
-    if not best or not (segment.fit >= SURE_CORRELATION or any(map(pixels_agree, scenes))):
-        return SCENE * bool(scenes), None
 
-    distance = _distance_where_moving(map(frames_of, tested))
-    if distance is None and all(map(is_same_footage, tested)):
+    kind = _by_frames(frames_in_files(pair, segment.speed) for pair in tested)
+    if kind == IDLE and all(map(is_same_footage, tested)):
         return IDLE, View.of(best.overlay)
-    if distance is not None and distance > MAX_NEAR_DISTANCE:
-        return SCENE * bool(scenes), None
-    is_same = distance is not None and distance <= 1
-    if is_same and scenes:
-        return MOVING, View.of(best.overlay)
-    if views := second_look():
-        return MOVING if is_same else NEAR, views[0]
+    if kind in (MOVING, NEAR) and scenes:
+        return kind, View.of(best.overlay)
+    if kind != SCENE and (views := second_look()):
+        return MOVING if kind == MOVING else NEAR, views[0]
     return SCENE * bool(scenes), None
 
 
-def _distance_where_moving(matches: Iterable[FrameMatch]) -> float | None:
-    """The least distance at the moments at which both videos move; None without any. One that plainly differs decides."""
-    distances = []
+def _by_frames(matches: Iterable[FrameMatch]) -> str:
+    """What the frames at some moments say: MOVING footage of both videos, NEAR, only a SCENE, or IDLE if nothing moves.
+
+    One moment that plainly differs keeps both files, because each has footage of its own.
+    """
+    kind = IDLE
     for match in matches:
-        if match.is_same or match.levels > MIN_MOVING_LEVELS:
-            if match.distance > MAX_NEAR_DISTANCE:
-                return match.distance
-            distances.append(match.distance)
-    return min(distances, default=None)
+        if match.is_repost:
+            kind = MOVING
+        elif match.levels <= MIN_MOVING_LEVELS:
+            continue
+        elif match.distance > MAX_NEAR_DISTANCE:
+            return NEAR if kind == MOVING else SCENE
+        elif kind == IDLE:
+            kind = NEAR
+    return kind
 
 
 def _of_videos(sample: Features, source: Features, segments: list[Segment]) -> Shared:
