@@ -55,6 +55,13 @@ def repetition(seed, count=60):
     return np.stack(frames)
 
 
+def in_wide_shot(frames, side=48):
+    """The frames, shrunk, in a corner of a still room of 360 x 360 pixels."""
+    shot = np.stack([photograph("coffee", 360)] * len(frames))
+    shot[:, 60 : 60 + side, 250 : 250 + side] = [cv2.resize(one, (side, side), interpolation=cv2.INTER_AREA) for one in frames]
+    return shot
+
+
 def write(path, frames, rate=CAMERA_HZ, crf=20):
     path.parent.mkdir(parents=True, exist_ok=True)
     with av.open(str(path), "w") as file:

@@ -7,7 +7,7 @@ import numpy as np
 import pytest
 
 from photographs import photograph
-from takes import CAMERA_HZ, moment_of, repetition, sentence, write
+from takes import CAMERA_HZ, in_wide_shot, moment_of, repetition, sentence, write
 from vidmem._duplicates.compare.frame_by_frame import second_look
 from vidmem._verify.copies import judge_pair
 from vidmem._verify.pairs import Pair
@@ -41,6 +41,13 @@ def test_without_a_second_take_an_exercise_is_contested_by_its_own_reverse(tmp_p
     copy = judged(write(tmp_path / "copy.mp4", repetition(0)[4:52:3], 8), source, score=0.4)
     assert copy.verified
     assert copy.mismatch < 0.05
+
+
+def test_in_a_wide_shot_the_lips_decide(tmp_path):
+    source, other, third = (write(tmp_path / f"{seed}.mp4", in_wide_shot(sentence(seed))) for seed in range(3))
+    assert not judged(other, source).verified
+    copy = judged(write(tmp_path / "copy.mp4", in_wide_shot(sentence(0))[4:52:3], 8), source, [other, third])
+    assert (copy.verified, copy.duplicates) == (True, ())
 
 
 def test_a_copy_verifies_with_its_source_alone_and_a_repost_is_no_rival(scene, tmp_path):

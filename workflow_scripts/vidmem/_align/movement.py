@@ -24,6 +24,8 @@ MIN_LAGS_PER_VIDEO = 3
 """The lag is shortened until it fits so many times into both videos, so that a short video still has changes to compare."""
 WHOLE_SEGMENT_WEIGHT = 0.02
 """Weight with which the whole segment is added to each half. A half in which nothing happens then scores as the whole."""
+MIN_MOVING_LEVELS = 2.5
+"""Standard deviation over time, in grey levels, above which a pixel moves."""
 MIN_CHANGE_FRAMES = 4
 """Frames that both videos need before their changes are compared. Shorter ones are compared as still frames."""
 MIN_FRAME_CORRELATION = 0.75
@@ -98,6 +100,11 @@ class FrameMatch(NamedTuple):
         return max(worse / math.sqrt(np.clip(self.seconds / SEGMENT_S, 1e-6, 1)), self.unshared / MAX_UNSHARED)
 
     @property
+    def moves(self) -> bool:
+        """Whether both videos move at some place."""
+        return self.levels > MIN_MOVING_LEVELS
+
+    @property
     def is_same(self) -> bool:
         """Whether the two videos have the same frames where they move."""
         return self.distance <= 1
@@ -137,7 +144,7 @@ def match_frames(
     # The changes are taken before that, or the source would seem to follow each nod of the sample.
     source_changes = np.stack([*map(_moved, _changes(shown, line, fps), drifts)]) * inside
     changes = _changes(drawn, line, fps)
-    variances = _shared_variances(drawn, shown)
+    variances = shared_variances(drawn, shown)
     is_uncovered = _uncovered(drawn, registered)
     return FrameMatch(
         correlation=_weakest_correlation(changes, source_changes, variances),
@@ -155,7 +162,7 @@ def rough_correlation(sample: Frames, source: Frames, second: float, fps: float)
     if not len(rows):
         return 0.0
     drawn, shown = sample.details[rows], source.details[columns]
-    return _weakest_correlation(_changes(drawn, line, fps), _changes(shown, line, fps), _shared_variances(drawn, shown))
+    return _weakest_correlation(_changes(drawn, line, fps), _changes(shown, line, fps), shared_variances(drawn, shown))
 
 
 def correlations_of(sample: np.ndarray, source: np.ndarray) -> np.ndarray:
@@ -206,7 +213,7 @@ def _moved(detail: np.ndarray, warp: np.ndarray) -> np.ndarray:
     return cv2.warpAffine(detail, warp, detail.shape[::-1], flags=flags, borderMode=cv2.BORDER_REPLICATE)
 
 
-def _shared_variances(sample: np.ndarray, source: np.ndarray) -> np.ndarray:
+def shared_variances(sample: np.ndarray, source: np.ndarray) -> np.ndarray:
     """The local variance over time that both videos reach, float32 [h, w]. Subtitles in only one of them add nothing."""
     return np.minimum(*(local_mean(frames.var(axis=0), 5) for frames in (sample, source))).clip(0)
 

@@ -67,9 +67,10 @@ def judge_pair(
     """
     compare_frames = cache(lambda videos: second_look(videos, score) if second_look else FrameMatch())
     agreement = Agreement(by_pixels=False) if _is_common_pose(pair) else agreement_of(pair, score, layouts)
-    if agreement.holds and not pair.change:
+    # The files show movements that are too small or too brief for the sampled frames.
+    if agreement.holds and not pair.change and not (pair.are_videos and compare_frames(pair).moves):
         return _finding(compare_with_rivals(pair, score, agreement, rivals, other_moments, layouts), pair.mismatch)
-    if agreement.holds or (pair.are_videos and has_same_frames(compare_frames(pair))):
+    if (agreement.holds and pair.change) or (pair.are_videos and has_same_frames(compare_frames(pair))):
         comparison = compare_with_takes(pair, score, rivals, other_moments, compare_frames)
         mismatch = math.nan if comparison.has_close_take else _mismatch_of_videos(pair, compare_frames(pair))
         return _finding(comparison, mismatch)
@@ -93,7 +94,7 @@ def _finding(comparison: RivalComparison, mismatch: float) -> Finding:
 def _mismatch_of_videos(pair: Pair, frames: FrameMatch) -> float:
     """Only the same frames make a copy close. Its evidence may be lower than that of a close repetition."""
     if has_same_frames(frames):
-        return min(pair.mismatch, MAX_CLOSE_MISMATCH * frames.distance)
+        return min(pair.mismatch if pair.change else 1.0, MAX_CLOSE_MISMATCH * frames.distance)
     return pair.mismatch if pair.evidence == 1 else max(pair.mismatch, MAX_CLOSE_MISMATCH)
 
 

@@ -10,7 +10,7 @@ import numpy as np
 from .._align.images import DETAIL_SIGMAS, distances
 from .._align.in_space import overlay
 from .._align.mismatch import mismatch_of
-from .._align.movement import MIN_CHANGE_FRAMES, Frames, correlations_of
+from .._align.movement import MIN_CHANGE_FRAMES, MIN_MOVING_LEVELS, Frames, correlations_of
 from .._align.overlays import EQUAL_CORRELATION, MIN_DIFFERING_DISTANCE, Overlay
 from .changes import HALF_GRID_NEIGHBOURHOOD, OTHER_SPEED_COST, Change, shared_change
 from .colours import is_recoloured_drawing
@@ -20,8 +20,6 @@ COARSE_SIGMAS = (1.5, 7.0)
 """The band of detail in which changes are compared; see DETAIL_SIGMAS. A model redraws a movement some pixels off."""
 MIN_SHOT_CORRELATION_RATIO = 0.5
 """Frames at the ends of a moment belong to another shot if they correlate less than this fraction of the matching frame."""
-MIN_MOVING_LEVELS = 2.5
-"""Standard deviation over time, in grey levels, above which a pixel moves."""
 MIN_MOVING_AREA = 0.003
 """A video moves if more than this fraction of its pixels does."""
 MAX_STATIC_LEVELS = 2 * MIN_MOVING_LEVELS

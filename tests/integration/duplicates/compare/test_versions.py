@@ -192,6 +192,7 @@ def with_ticker(frames):
 
 
 OTHER_SENTENCES = {
+    "in a wide shot": lambda seed: takes.in_wide_shot(takes.sentence(seed)),
     "above one ticker": lambda seed: with_ticker(takes.sentence(seed)),
     "after the same first words": lambda seed: np.concatenate([takes.sentence(9, 72), takes.sentence(seed, 72)]),
     "of three sampled frames": lambda seed: takes.sentence(seed, 9),

@@ -8,12 +8,14 @@ from __future__ import annotations
 
 import math
 from collections.abc import Sequence
+from functools import partial
 from itertools import chain
 
+import cv2
 import numpy as np
 
-from ..._align.images import Image
-from ..._align.movement import SEGMENT_S, FrameMatch, Frames, correlations_of, match_frames, rough_correlation
+from ..._align.images import GRID_SIDE, Image
+from ..._align.movement import SEGMENT_S, FrameMatch, Frames, correlations_of, match_frames, rough_correlation, shared_variances
 from ..._align.overlays import EQUAL_CORRELATION
 from ..._align.speed import fitted_line
 from ..._align.thumbnails import Thumbnail
@@ -23,7 +25,7 @@ from ..._verify.moments import Moment, on_grid
 from ..._verify.pairs import Pair
 from .same_frames import FRAME_REACH_S, SIDE, SameFrame, frames_around, same_frames
 from .second_look import moves_fast
-from .views import View
+from .views import View, pixel_warp
 
 MIN_UNREGISTERED_SCORE = 0.8
 """GSSCD from which the files of a pair are read, although its matching frames could not be registered."""
@@ -37,6 +39,9 @@ MIN_TIME_LAPSE_STEP = 2
 """A sample may be a time lapse if it changes more from frame to frame than its source does in so many frames."""
 MIN_SLOW_MOTION_STEP = 3
 """A sample may be in slow motion if it changes less in so many frames than its source does from frame to frame."""
+
+StoredFrames = dict[float, np.ndarray]
+"""Frames of a file, uint8 [h, w, 3], by their seconds in ascending order."""
 
 
 def second_look(pair: Pair, score: float) -> FrameMatch:
@@ -55,11 +60,11 @@ def second_look(pair: Pair, score: float) -> FrameMatch:
 
 
 def _may_have_same_frames(pair: Pair) -> bool:
-    """Whether two videos of one scene change alike, or at such different speeds that their sampled frames cannot tell."""
-    if not pair.change:
-        return False
+    """Whether two videos of one scene agree, change roughly alike, or run at speeds too different to tell."""
     if pixels_agree(pair):
         return True
+    if not pair.change:
+        return False
     sample, source = pair.frames
     if correlations_of(sample.details, source.details).max() < MIN_CLOSEST_CORRELATION:
         return False
@@ -79,14 +84,27 @@ def frames_in_files(pair: Pair, speed: float) -> FrameMatch:
 def _match_around(closest: SameFrame, pair: Pair, speed: float | None = None) -> FrameMatch:
     sample, source = pair.sample.recording, pair.source.recording
     view = closest.view
-    seconds = np.array(pair.sample.span) / sample.fps
-    drawn = _stored(sample, [(seconds[0] + seconds[-1]) / 2], np.ptp(seconds) / 2, view.sample, view, np.eye(2, 3))
+    drawn = _stored(sample, *_reach_of(pair.sample))
     if not speed and _is_time_lapse(pair):
-        shown = _stored(source, _seconds_of_time_lapse(pair, view), FRAME_REACH_S / 2, view.source, view, view.warp)
+        shown = _stored(source, _seconds_of_time_lapse(pair, view), FRAME_REACH_S / 2)
     else:
-        ends = np.array([pair.source.span[0], pair.source.span[-1]]) / source.fps
-        shown = _stored(source, [ends.mean()], np.ptp(ends) / 2 + 1 / source.fps, view.source, view, view.warp)
-    return match_frames(drawn, shown, view.inside, closest.seconds[0], sample.fps, speed)
+        shown = _stored(source, *_reach_of(pair.source))
+    match = partial(match_frames, second=closest.seconds[0], fps=sample.fps, speed=speed)
+    frames = _on_grid(drawn, view.sample, view, np.eye(2, 3)), _on_grid(shown, view.source, view, view.warp)
+    whole = match(*frames, view.inside)
+    if whole.moves:
+        return whole
+    # In a wide shot, the lips of a speaker are smaller than a pixel of the grid.
+    variances = shared_variances(frames[0].details, frames[1].details)
+    place = np.array(cv2.minMaxLoc(variances)[3]) / variances.shape[::-1]
+    close_up = match(*_close_ups(drawn, shown, view, place))
+    return close_up._replace(differing=max(close_up.differing, view.differing)) if close_up.moves else whole
+
+
+def _reach_of(moment: Moment) -> tuple[list[float], float]:
+    """The middle of a moment and the seconds on either side, as frames_around takes them."""
+    first, end = moment.span.start / moment.recording.fps, moment.span.stop / moment.recording.fps
+    return [(first + end) / 2], (end - first) / 2
 
 
 def _closest_frame(pair: Pair) -> SameFrame:
@@ -101,11 +119,36 @@ def _closest_frame(pair: Pair) -> SameFrame:
     return closest
 
 
-def _stored(video: Recording, seconds: Sequence[float], reach_s: float, image: Image, view: View, warp: np.ndarray) -> Frames:
-    """All frames of a file within reach of some seconds, on the grid of a view. `image` is the video's frame in that view."""
-    frames = {frame.second: frame for frame in chain(*frames_around(video, seconds, reach_s, SIDE))}
-    greys = [Thumbnail.grey_of(frames[second].pixels) for second in sorted(frames)]
-    return Frames.of(np.array(sorted(frames)), on_grid(greys, image, view.sample, warp), view.inside)
+def _stored(video: Recording, seconds: Sequence[float], reach_s: float) -> StoredFrames:
+    """All frames of a file within reach of some seconds."""
+    frames = sorted(chain(*frames_around(video, seconds, reach_s, SIDE)), key=lambda frame: frame.second)
+    return {frame.second: frame.pixels for frame in frames}
+
+
+def _on_grid(frames: StoredFrames, image: Image, view: View, warp: np.ndarray) -> Frames:
+    """Frames on the grid of a view. `image` is their video's frame in that view, and `warp` the map from the sample to it."""
+    greys = [*map(Thumbnail.grey_of, frames.values())]
+    return Frames.of(np.array([*frames]), on_grid(greys, image, view.sample, warp), view.inside)
+
+
+def _close_ups(drawn: StoredFrames, shown: StoredFrames, view: View, place: np.ndarray) -> tuple[Frames, Frames, np.ndarray]:
+    """A square of GRID_SIDE pixels of the sample in both videos, and its mask. `place` is its middle, in fractions (x, y)."""
+    shapes = view.sample.pixels.shape, view.source.pixels.shape
+    frame_size = np.array(shapes[0][1::-1])
+    size = np.minimum(frame_size, GRID_SIDE)
+    to_sample = np.eye(3)
+    to_sample[:2, 2] = np.clip(place * frame_size - size / 2, 0, frame_size - size).round()
+
+    def cut(grey: np.ndarray, warp: np.ndarray) -> np.ndarray:
+        flags = cv2.INTER_LINEAR | cv2.WARP_INVERSE_MAP
+        return cv2.warpAffine(grey, warp @ to_sample, size.tolist(), flags=flags, borderMode=cv2.BORDER_REPLICATE)
+
+    def close_up(frames: StoredFrames, warp: np.ndarray) -> Frames:
+        greys = [cut(cv2.cvtColor(np.ascontiguousarray(pixels), cv2.COLOR_RGB2GRAY), warp) for pixels in frames.values()]
+        return Frames.of(np.array([*frames]), np.array(greys, np.float32), inside)
+
+    inside = cut(cv2.resize(view.shared, frame_size.tolist()), np.eye(2, 3)) == 255
+    return close_up(drawn, np.eye(2, 3)), close_up(shown, pixel_warp(view, shapes)), inside
 
 
 def _is_time_lapse(pair: Pair) -> bool:

@@ -22,7 +22,7 @@ from ..._search.segments import Segment, joined_segments
 from ..._verify.agreement import MIN_CHANGE_EVIDENCE, is_same_footage, pixels_agree
 from ..._verify.candidates import DISTINCT_FRAME_SCORE
 from ..._verify.moments import SAMPLE_REACH_S, SOURCE_REACH_S, Moment
-from ..._verify.pairs import MIN_MOVING_LEVELS, Pair
+from ..._verify.pairs import Pair
 from ..._video.regions import FRAME
 from ...errors import ClipError
 from .every_frame import contradicting_seconds
@@ -236,7 +236,7 @@ def _by_frames(matches: Iterable[FrameMatch]) -> str:
     for match in matches:
         if match.is_repost:
             kind = MOVING
-        elif match.levels <= MIN_MOVING_LEVELS:
+        elif not match.moves:
             continue
         elif match.distance > MAX_NEAR_DISTANCE:
             return NEAR if kind == MOVING else SCENE
