@@ -85,6 +85,13 @@ def test_a_photograph_stays_a_copy_in_any_colours(image, edit):
     assert judged(edit(image), image, None).verified
 
 
+def test_a_small_performer_on_a_dark_stage_stays_a_copy_under_other_light():
+    stage = np.full((224, 224, 3), 15, np.uint8)
+    stage[60:130, 80:150] = photograph(side=70)
+    lit = (0.7 * stage + (20, 20, 75)).astype(np.uint8)
+    assert judged(lit, stage, None).verified
+
+
 @pytest.mark.parametrize("zoom", [1, 8])
 def test_a_sprite_with_detail_stays_a_copy_in_other_colours(zoom):
     shades = np.full((16, 16), 0)

@@ -139,13 +139,13 @@ def match_frames(
 
     # A model may let the whole frame drift, and so does the stabilizer of an editor.
     drawn, shown = sample.details[rows], source.details[columns]
-    drifts = [*map(_correction, drawn, shown)]
+    is_uncovered = _uncovered(drawn, shown)
+    drifts = [*map(_correction, drawn * is_uncovered, shown * is_uncovered)]
     registered = at_contrast_of(drawn, np.stack([*map(_moved, shown, drifts)]) * inside)
     # The changes are taken before that, or the source would seem to follow each nod of the sample.
     source_changes = np.stack([*map(_moved, _changes(shown, line, fps), drifts)]) * inside
     changes = _changes(drawn, line, fps)
     variances = shared_variances(drawn, shown)
-    is_uncovered = _uncovered(drawn, registered)
     return FrameMatch(
         correlation=_weakest_correlation(changes, source_changes, variances),
         unshared=_unshared_movement(changes, source_changes) if is_uncovered.all() else 0.0,

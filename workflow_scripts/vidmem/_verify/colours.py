@@ -13,6 +13,7 @@ import cv2
 import numpy as np
 
 from .._align.images import Image, blurred
+from .._align.in_space import CONCLUSIVE_INLIERS, overlay_by_keypoints
 from .._align.overlays import Overlay
 
 COLOUR_GRID = (64, 64)
@@ -119,7 +120,13 @@ def is_recoloured_drawing(pair: Overlay) -> bool:
         return False
     # The median ignores a caption or a watermark.
     medians = [[np.median(drawing.colours[region], axis=0) for region in regions] for drawing in (sample, source)]
-    return _colours_differ(np.array(medians))
+    return _colours_differ(np.array(medians)) and not _share_fine_detail(pair)
+
+
+def _share_fine_detail(pair: Overlay) -> bool:
+    """Whether many keypoints match. A performer on a dark stage is too small for the grid, and has few edges there."""
+    registered = overlay_by_keypoints(pair.sample, pair.source)
+    return registered is not None and registered.inliers >= CONCLUSIVE_INLIERS
 
 
 def _registered_source(pair: Overlay, sample: _Drawing) -> _Drawing:
