@@ -15,11 +15,13 @@ DOMAINS = {
     "signs": "videos of one animated figure that signs",
     "faces": "*test:* faces (AT&T Laboratories Cambridge)",
     "blood": "*test:* blood smears (BCCD)",
-    "flags": "*test:* national flags",
+    "flags": "national flags",
     "speaker": "sentences of one speaker (GRID)",
     "pushups": "repetitions of a push-up",
     "signers": "sign language in one studio",
     "cctv": "fights before surveillance cameras",
+    "actors": "*test:* sentences of Javanese actors",
+    "gestures": "*test:* repetitions of hand gestures",
 }
 """The rows of the table: each set with its title."""
 SEPARATE_TRAITS = {"other-take": "other takes", "new-person": "new people"}
