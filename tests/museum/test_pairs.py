@@ -1,4 +1,4 @@
-"""A released audit with motion only in pairs keeps its samples and flow, and gives the same pairs and tables of the paper."""
+"""A released audit with motion only in pairs keeps its samples with their flow, and gives the same pairs and tables."""
 
 import shutil
 
@@ -8,6 +8,7 @@ import pytest
 from museum.make import MUSEUM, releases_in, unpack
 from museum.test_audits import CALL, planned
 from museum.test_parts import KEPT
+from vidmem._config.audit import PAIRED
 
 
 @pytest.fixture(params=releases_in("pairs"))
@@ -18,7 +19,8 @@ def folder(request, project):
 
 
 def test_no_long_job_runs_again(folder, run):
-    rules = {rule for rule, output in planned(run, folder) if "/controls-" not in output}
+    """The real videos in pairs follow from the search and the verifier, so they and their flow are made anew."""
+    rules = {rule for rule, output in planned(run, folder) if "/controls-" not in output and f"/{PAIRED}" not in output}
     assert "show_paper" in rules
     assert rules & KEPT == set()
 

@@ -97,9 +97,9 @@ def scan(folder, samples="samples", cache=True):
 
 
 def in_full(work):
-    """The training videos of which every frame was decoded."""
+    """The training videos that were decoded from end to end. The seconds of a match are read at the rate of their file."""
     lengths = {name: len(frames()) / FPS * 8 for name, frames in TRAINING.items()} | {"three.mp4": 48}
-    return {name for name, frames in lengths.items() if len(work.decoded[name]) >= frames}
+    return {name for name, frames in lengths.items() if len({int(8 * second) for second in work.decoded[name]}) >= frames}
 
 
 def assert_equal(result, other):

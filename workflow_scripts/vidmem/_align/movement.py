@@ -132,13 +132,16 @@ def match_frames(
     # The given registration is that of one pair of frames, and so is drawn towards whatever moved between them.
     correction = _correction(sample.details[rows].mean(axis=0), source.details[columns].mean(axis=0))
     corrected = source._replace(details=np.stack([_moved(frame, correction) for frame in source.details]) * inside)
-    new_line, new_rows, new_columns = _shown_frames(sample, corrected, second, fps, speed)
+    again = _shown_frames(sample, corrected, second, fps, speed)
+    _, new_rows, new_columns = again
     before = correlation(sample.details[rows], source.details[columns])
     if correlation(sample.details[new_rows], corrected.details[new_columns]) > before:
-        source, line, rows, columns = corrected, new_line, new_rows, new_columns
+        source = corrected
+        line, rows, columns = again
 
     # A model may let the whole frame drift, and so does the stabilizer of an editor.
-    drawn, shown = sample.details[rows], source.details[columns]
+    drawn = sample.details[rows]
+    shown = source.details[columns]
     is_uncovered = _uncovered(drawn, shown)
     drifts = [*map(_correction, drawn * is_uncovered, shown * is_uncovered)]
     registered = at_contrast_of(drawn, np.stack([*map(_moved, shown, drifts)]) * inside)
@@ -161,7 +164,8 @@ def rough_correlation(sample: Frames, source: Frames, second: float, fps: float)
     line, rows, columns = _shown_frames(sample, source, second, fps)
     if not len(rows):
         return 0.0
-    drawn, shown = sample.details[rows], source.details[columns]
+    drawn = sample.details[rows]
+    shown = source.details[columns]
     return _weakest_correlation(_changes(drawn, line, fps), _changes(shown, line, fps), shared_variances(drawn, shown))
 
 
@@ -262,7 +266,8 @@ def _displacement(sample: np.ndarray, source: np.ndarray, mask: np.ndarray) -> f
         difference = own - theirs
         products = across**2, across * down, down**2, across * difference, down * difference
         xx, xy, yy, xd, yd = (local_mean(product, PLACE_SIDE) for product in products)
-        xx, yy = xx + FLAT_LEVELS**2 / 4, yy + FLAT_LEVELS**2 / 4  # a flat square has no shift
+        xx += FLAT_LEVELS**2 / 4  # a flat square has no shift
+        yy += FLAT_LEVELS**2 / 4
         movement = mask * np.minimum(local_mean(own**2), local_mean(theirs**2))
         by_shift = (yy * xd**2 - 2 * xy * xd * yd + xx * yd**2) / (xx * yy - xy**2)
         by_chance = NOISE_SHIFT_SHARE * local_mean(difference**2, PLACE_SIDE)

@@ -44,7 +44,8 @@ def fitted_line(
     drawn = sample[rows].reshape(len(rows), -1)
     shown = source.reshape(len(source), -1)
     scene = shown.mean(axis=0)
-    drawn, shown = drawn - scene, shown - scene
+    drawn = drawn - scene
+    shown = shown - scene
     source_products = shown @ shown.T
     products = drawn @ shown.T
     moving_products = products - products.mean(axis=0)

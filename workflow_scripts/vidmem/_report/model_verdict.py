@@ -202,7 +202,7 @@ def _circumstances(evidence: Evidence, results: ModelResults) -> Circumstances:
         margin=rule.margin if rule.enforce_margin else None,
         benchmark=_benchmark(evidence.kind, results),
         training_noun="image" if results.counts.has_only_stills else "video",
-        recall=_recall(evidence, results, _definition(evidence.kind, results)["threshold"]),
+        recall=_recall(evidence, results, _definition(evidence.kind, results).get("threshold")),
     )
 
 
