@@ -15,6 +15,7 @@ import pytest
 import vidmem
 from long_videos import EDITS, seconds, write
 from plugin_packages import write_plugin
+from vidmem._decide.recall import Recall
 from vidmem._report.motion_recall import AMONG_FEW
 from vidmem.extend import register_metric, unregister
 from workflow_helpers import ROOT
@@ -71,8 +72,9 @@ def test_a_copy_of_cofs_gives_the_same_scores_thresholds_and_findings(folder, tw
     assert "raised" in thresholds[0]["twin"]
     answers = [result.verdict["models"]["generated"]["motion"] for result in (copied, original)]
     assert [answer["definition"].pop("metric") for answer in answers] == ["twin", "cofs"]
-    answers[0]["text"] += f" {AMONG_FEW}"  # our benchmark vouches for no plugin
-    answers[0]["recall"]["text"] += f" {AMONG_FEW}"
+    if not Recall.stated_in(answers[1]).is_low:  # our benchmark vouches for no plugin, nor after a failed self-test
+        answers[0]["text"] += f" {AMONG_FEW}"
+        answers[0]["recall"]["text"] += f" {AMONG_FEW}"
     assert answers[0] == answers[1]
 
 
