@@ -84,6 +84,24 @@ def test_dolby_vision_that_only_its_own_players_show_is_told(tmp_path, compatibl
     assert ("Dolby Vision" in read_video(path, 4, 10.0).reason) is told
 
 
+@pytest.mark.parametrize("name", ["a.mp4", "a.mkv"])
+def test_tags_that_are_not_utf_8_do_no_harm(tmp_path, name):
+    """Older tools write tags in the encoding of their system."""
+    path = tmp_path / name
+    with av.open(str(path), "w") as file:
+        stream = file.add_stream("libx264", rate=10)
+        stream.height, stream.width, stream.pix_fmt = 48, 64, "yuv420p"
+        file.metadata["title"] = stream.metadata["handler_name"] = "Caf? au lait"
+        for step in range(6):
+            file.mux(stream.encode(av.VideoFrame.from_ndarray(picture(step), format="rgb24")))
+        file.mux(stream.encode(None))
+    data = path.read_bytes()
+    assert data.count(b"Caf? au lait") == 2
+    path.write_bytes(data.replace(b"Caf? au lait", "Café au lait".encode("latin-1")))
+    footage = read_video(path, 6, 10.0)
+    assert (len(footage.frames), footage.reason) == (6, "")
+
+
 def test_another_speed_is_told(tmp_path):
     path = write_video(tmp_path / "a.mp4")
     assert read_video(path, 4, 10.0).reason == ""

@@ -121,7 +121,9 @@ def reencode(frames: np.ndarray, crf: int) -> np.ndarray:
         # because on frames this narrow it reads memory that was never written, and its choices differ from call to call.
         options = {"crf": str(crf), "threads": "1", "x264-params": "sync-lookahead=0:rc-lookahead=0"}
         stream = container.add_stream("libx264", rate=10, options=options)
-        stream.height, stream.width, stream.pix_fmt = even.shape[1], even.shape[2], "yuv420p"
+        encoder = stream.codec_context
+        encoder.height, encoder.width = even.shape[1:3]
+        encoder.pix_fmt = "yuv420p"
         for frame in even:
             container.mux(stream.encode(av.VideoFrame.from_ndarray(np.ascontiguousarray(frame), format="rgb24")))
         container.mux(stream.encode())

@@ -20,7 +20,7 @@ from av.video.reformatter import VideoReformatter
 from .._base.cache import PIECES_TOGETHER, Entry, array_hash, load_all, save_all
 from .._base.identity import hash_text
 from .._base.machine.threads import while_awaited
-from .._video.container import main_stream, open_container
+from .._video.container import main_stream, open_container, stored_size
 from .._video.decode import converted_frame, is_picture, read_image
 from .._video.display import pixel_aspect, upright
 from .._video.files import File, check_file, open_content
@@ -304,7 +304,7 @@ class Recording:
         if self.fps and not self.frames and not isinstance(file := self._file(), Reel) and not is_animated(file):
             with open_container(file) as container:
                 stream = main_stream(container)
-                pixels = stream.width * stream.height * float(stream.average_rate or stream.guessed_rate or 25)
+                pixels = math.prod(stored_size(stream)) * float(stream.average_rate or stream.guessed_rate or 25)
                 if stated := _stated_seconds(stream):
                     return self._seconds_within(stated), pixels
         return (seconds := self.seconds()) and (seconds[0], pixels)

@@ -6,9 +6,11 @@ Only formats of footage are opened, and never a second file: a playlist or a scr
 from __future__ import annotations
 
 import io
+import math
 import re
 from collections.abc import Iterator
 from contextlib import contextmanager
+from typing import Any
 
 import av
 
@@ -35,6 +37,8 @@ _DECODER_LIMIT = {"max_pixels": str(MAX_FRAME_PIXELS * 21 // 20)}
 """Makes FFmpeg refuse a frame before it allocates it, also while it probes a file. It counts the padding of rows, too."""
 _LARGEST_ALLOCATION = 2**31 - 1
 """Most bytes that FFmpeg asks the system for at once. It refuses more by itself."""
+_ANY_TAGS: dict[str, Any] = {"metadata_errors": "replace"} if int(av.__version__.split(".")[0]) < 19 else {}
+"""Makes PyAV open a file whose tags are not UTF-8. From version 19 on, it always does, and refuses this argument."""
 
 
 @contextmanager
@@ -58,7 +62,7 @@ def open_container(file: File) -> Iterator[av.container.InputContainer]:
 def _opened(file: File) -> av.container.InputContainer:
     options = {"format_whitelist": ",".join(FORMATS), "protocol_whitelist": "file", **_DECODER_LIMIT}
     place = io.BytesIO(file) if isinstance(file, bytes) else f"file:{file}"
-    return av.open(place, options=options, metadata_errors="replace")
+    return av.open(place, options=options, **_ANY_TAGS)
 
 
 def raise_unless_damage(error: Exception, file: File) -> None:
@@ -105,12 +109,18 @@ def main_stream(container: av.container.InputContainer) -> av.VideoStream:
     if not moving:
         only = " (cover art only)" if container.streams.video else " (audio only)" if container.streams.audio else ""
         raise ClipError("undecodable", f"no video stream{only}")
-    chosen = best if best in moving else max(moving, key=lambda stream: stream.width * stream.height)
+    chosen = best if best in moving else max(moving, key=lambda stream: math.prod(stored_size(stream)))
     if chosen.codec_context is None:
         raise ClipError("undecodable", "no decoder for the codec of the video")
-    check_size(chosen.width, chosen.height, MAX_FRAME_PIXELS)
+    check_size(*stored_size(chosen), MAX_FRAME_PIXELS)
     limit_decoder(chosen.codec_context)
     return chosen
+
+
+def stored_size(stream: av.VideoStream) -> tuple[int, int]:
+    """Width and height of the frames of a stream as they are stored, in pixels; (0, 0) if its codec has no decoder."""
+    decoder = stream.codec_context
+    return (0, 0) if decoder is None else (decoder.width, decoder.height)
 
 
 def limit_decoder(decoder: av.VideoCodecContext) -> None:

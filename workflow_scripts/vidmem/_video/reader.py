@@ -26,6 +26,7 @@ from .container import (
     packets_of,
     raise_unless_damage,
     short_text,
+    stored_size,
 )
 from .files import File, check_file
 from .images import ALPHA_LOST, ALPHA_TRACK
@@ -128,7 +129,7 @@ class Video:
     @cached_property
     def margins(self) -> Margins:
         """Pixels of a stored frame that the file hides."""
-        return stated_margins(self._file, *self._track, (self.stream.width, self.stream.height))
+        return stated_margins(self._file, *self._track, stored_size(self.stream))
 
     @cached_property
     def traits(self) -> list[str]:
@@ -325,7 +326,7 @@ class Video:
 
     def _is_refused(self, error: Exception) -> bool:
         """Whether the decoder failed at the limit on pixels. Some decoders then have the new size, and others none."""
-        pixels = self.stream.width * self.stream.height
+        pixels = math.prod(stored_size(self.stream))
         refused = isinstance(error, av.ArgumentError) or _GROWN.reason in self.damage  # frames that refer to it fail, too
         return pixels > MAX_FRAME_PIXELS or (not pixels and refused)
 

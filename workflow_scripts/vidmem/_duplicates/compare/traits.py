@@ -59,8 +59,8 @@ def _of_image(file: File) -> dict[str, bool]:
 
 def _of_video(file: File) -> dict[str, bool]:
     with open_container(file) as container:
-        stream = main_stream(container)
-        is_deep = bool(stream.format) and any(component.bits > 8 for component in stream.format.components)
+        pixel_format = main_stream(container).codec_context.format
+        is_deep = bool(pixel_format) and any(component.bits > 8 for component in pixel_format.components)
         return {DEPTH: is_deep, SOUND: _is_audible(container)}
 
 

@@ -57,7 +57,9 @@ def write_mp4(
         # One thread and fixed metadata, so that small clips have equal bytes on every run.
         options = {"threads": "1"} | (encoder_options or _QUICK if frames.shape[1] >= 128 else {"crf": "20"})
         stream = container.add_stream("libx264", rate=max(1, round(fps)), options=options)
-        stream.width, stream.height, stream.pix_fmt = *size, "yuv420p"
+        encoder = stream.codec_context
+        encoder.width, encoder.height = size
+        encoder.pix_fmt = "yuv420p"
         encoded = [packet for frame in large for packet in stream.encode(av.VideoFrame.from_ndarray(frame, format=form))]
         encoded += stream.encode()
         # A clip begins with a keyframe, so its packets can be repeated without encoding them again.

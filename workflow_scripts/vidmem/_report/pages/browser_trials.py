@@ -42,8 +42,9 @@ def _encoded(container_format: str, seconds: range, white: Collection[int], b_fr
     with av.open(file, "w", format=container_format, container_options={"fflags": "+bitexact"}) as container:
         options = {"threads": "1", "x264-params": f"bframes={b_frames}:b-adapt=0:scenecut=0"}
         stream = container.add_stream("libx264", rate=1, options=options)
-        stream.width = stream.height = 64
-        stream.pix_fmt = "yuv420p"
+        encoder = stream.codec_context
+        encoder.width = encoder.height = 64
+        encoder.pix_fmt = "yuv420p"
         for second in seconds:
             frame = av.VideoFrame.from_ndarray(np.full((64, 64, 3), 255 * (second in white), np.uint8), format="rgb24")
             frame.pts = second
