@@ -14,10 +14,11 @@ LATE = {
     "segment.mp4": {"first_s": 4.25},
     "segment.mkv": {"first_s": 4.25},
     "segment.webm": {"first_s": 4.0},
-    "segment-with-sound.mp4": {"first_s": 4.25, "sound_s": 4.0},
+    "segment-with-sound.mp4": {"first_s": 4.25, "sound_s": 4.0, "movie_timescale": "1000"},
     "no-edit-list.mp4": {"use_editlist": "0"},
     "fragments.mp4": {"sound_s": 0.0, "movflags": "frag_keyframe+empty_moov"},
-    "sound-first.mp4": {"first_s": 1.5, "sound_s": 0.0},
+    "sound-first.mp4": {"first_s": 1.5, "sound_s": 0.0, "movie_timescale": "1000"},
+    "fine-clock.mp4": {"first_s": 1.5, "sound_s": 0.0, "movie_timescale": "48000"},  # as FFmpeg 9.1 writes it
     "sound-first.mkv": {"first_s": 1.5, "sound_s": 0.0},
     "sound-first.webm": {"first_s": 4.5, "sound_s": 3.0},
 }
@@ -36,7 +37,9 @@ def test_a_file_with_a_late_first_frame_plays_the_right_seconds_on_either_side(n
     late = write_numbered(tmp_path / name, NUMBERS, **LATE[name])
     tab = new_tab(page_of_files(late, late, [1, 1, 3, 1]))
     shows_frames(tab, (0, 2.875, 0.625), (48, 71, 53))
-    is_in_doubt = browser_name == "firefox" and name.endswith(".mkv")  # Firefox seeks wrongly among their B-frames
+    # Firefox seeks wrongly among the B-frames of Matroska. It also counts the pause before an MP4's first frame in the ticks
+    # of the track, so with a finer clock of the file it cannot reach the end.
+    is_in_doubt = browser_name == "firefox" and name.endswith((".mkv", "fine-clock.mp4"))
     assert ("(preview)" in text_of(tab, "#stage")) == is_in_doubt
     assert "H.264" not in text_of(tab, "#pair-words")
 
