@@ -6,7 +6,7 @@ import av
 import numpy as np
 import pytest
 
-from footage import as_stored
+from footage import as_stored, read_video, write_video
 from numbered_footage import encode
 from vidmem._video import reader
 from vidmem._video.decode import Window, read_windows
@@ -104,6 +104,17 @@ def test_the_length_is_that_of_the_frames_at_any_rate(tmp_path, before, after):
     with reader.open_video(path) as opened:
         assert opened.length == pytest.approx(20 + (before + after) / 25, abs=0.002)
     assert f"the video ends at {20 + (before + after) / 25:.3f} s" in read(path, [19.0], 20)[0].reason
+
+
+@pytest.mark.parametrize("n_frames", range(5, 9))
+def test_a_pause_before_the_last_frame_is_not_added_after_it(tmp_path, n_frames):
+    """With B-frames, the frame of the pause is stored last. A first pause keeps it within the muxer's edit list."""
+    steps = [24, *[1] * (n_frames - 3), 12]
+    times = np.cumsum([0, *steps]) / 8
+    path = write_video(tmp_path / "a.mp4", n_frames, 8, times=times)
+    with reader.open_video(path) as video:
+        assert video.length == pytest.approx(times[-1] + 1 / 8)
+    assert len(read_video(path, 100, 8.0).frames) == sum(steps) + 1
 
 
 @pytest.mark.parametrize("suffix", ["ts", "mpg"])

@@ -33,7 +33,7 @@ from .images import ALPHA_LOST, ALPHA_TRACK
 from .packet_damage import BACK_S, BrokenPackets
 from .size_limits import MAX_DECODER_BYTES, MAX_FRAME_PIXELS, too_large
 from .track_metadata import Margins, has_other_speed, has_own_colours, stated_margins
-from .video_tail import LAST, Tail, tail_of
+from .video_tail import LAST, Tail, packet_ticks, tail_of
 
 GAP_S = 1.0  # a frame that stays longer while others change more often is told as a gap, and not as lost frames
 EARLY_S = 1e-6  # a frame counts as shown so much before its time: times are rounded
@@ -191,7 +191,7 @@ class Video:
         self._now = shown, following
         if following is not None:
             return shown, following.start
-        # Lengths of packets are differences of decoding times. The last packet has the length of the last frame.
+        # The last packet has the length of the last frame: see packet_ticks.
         self.end = shown.start + self._last_s
         return (shown, self.end) if target < self.end - EARLY_S else None
 
@@ -343,7 +343,7 @@ class Video:
             for packet in packets_of(self._container, self.stream):
                 if math.isnan(self._stored) and packet.dts is not None:
                     self._stored = packet.dts * self._tick_s
-                self._last_s = packet.duration * self._tick_s if packet.duration else self._last_s
+                self._last_s = packet_ticks(self._file, self.stream, packet) * self._tick_s or self._last_s
                 yield packet
         except (av.FFmpegError, OSError, ValueError) as error:
             self._check_machine(error)

@@ -1,7 +1,7 @@
-"""Read the crop, the playback speed and the Dolby Vision profile of a track from an MP4 or Matroska file.
+"""Read the crop, the playback speed, the Dolby Vision profile and the last frame's length from an MP4 or Matroska file.
 
-FFmpeg does not report them. Sources: ISO/IEC 14496-12, 8.6.6 (edit list) and 12.1.4 (clean aperture); Matroska, elements
-PixelCrop.
+FFmpeg does not report them. Sources: ISO/IEC 14496-12, 8.6.1.2 (decoding times), 8.6.6 (edit list) and 12.1.4 (clean
+aperture); Matroska, elements PixelCrop.
 """
 
 from __future__ import annotations
@@ -84,6 +84,19 @@ def has_own_colours(file: File, form: str, track: int) -> bool:
                 content.seek(begin)
                 return b"" < content.read(5)[4:] < b"\x10"
     return False
+
+
+def last_sample_ticks(file: File, track: int) -> int:
+    """Length that an MP4 states for the last sample of a track, in its ticks; 0 if it states none, or a negative one."""
+    with open_content(file) as content:
+        for begin, end in mp4_boxes(content, track_box(content, track), (b"mdia", b"minf", b"stbl", b"stts")):
+            content.seek(begin + 4)
+            n_entries = int.from_bytes(content.read(4))
+            table_end = begin + 8 + 8 * n_entries
+            if n_entries and table_end <= end:
+                content.seek(table_end - 4)
+                return max(0, int.from_bytes(content.read(4), signed=True))
+    return 0
 
 
 def mp4_boxes(content: BinaryIO, span: Span, path: Sequence[bytes]) -> Iterator[Span]:

@@ -11,6 +11,7 @@ from .._base.cache import note_fault
 from .container import STREAMED, is_untimed, main_stream, open_container, packets_of, raise_unless_damage
 from .files import File
 from .packet_damage import BACK_S, Steps
+from .track_metadata import last_sample_ticks
 
 LAST = 2**52  # ticks; later than any packet
 NEAR_END_S = 5.0
@@ -47,6 +48,19 @@ def tail_of(file: File) -> Tail:
         return _tail_from(file, container, main_stream(container), None)
 
 
+def packet_ticks(file: File, stream: av.VideoStream, packet: av.Packet) -> int:
+    """Length of a packet in ticks; 0 if it has none. That of the last packet is the length of the frame that is shown last.
+
+    The last packet may hold an earlier frame. From FFmpeg 9.1 on, such a packet of an MP4 has the length of that frame, which
+    may be a long pause. So the length is read from the file.
+    """
+    if stream.codec_context.has_b_frames and stream.container.format.name.startswith("mov"):
+        index = stream.index_entries
+        if 0 < stream.frames == len(index) and packet.dts == index[-1].timestamp:
+            return last_sample_ticks(file, stream.id) or packet.duration or 0
+    return packet.duration or 0
+
+
 def _tail_from(file: File, container: av.container.InputContainer, stream: av.VideoStream, ticks: int | None) -> Tail:
     """The tail that the packets from a time on tell, or all packets."""
     untimed, tick_s = is_untimed(stream), float(stream.time_base)
@@ -65,7 +79,7 @@ def _tail_from(file: File, container: av.container.InputContainer, stream: av.Vi
             if decoded < before - BACK_S:
                 passed, runs_on = latest + length - time, False
             latest, before = max(latest, time + passed), decoded
-            length = packet.duration * tick_s or length
+            length = packet_ticks(file, stream, packet) * tick_s or length
     except (av.FFmpegError, OSError, ValueError) as error:
         raise_unless_damage(error, file)
         note_fault(error)  # what came before counts; read_windows tells of the damage
