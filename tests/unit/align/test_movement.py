@@ -51,6 +51,14 @@ def test_noise_contrast_and_a_drift_leave_the_same_frames(stream):
     assert matched(0.7 * drifting + stream.normal(0, 4, source.shape), source).is_same
 
 
+@pytest.mark.parametrize("kept", [slice(1, None), slice(None, -1)], ids=["first", "last"])
+def test_a_frame_just_beyond_the_end_of_the_source_is_not_compared(kept):
+    """Its partner was not read, and the frame beside that lies within the allowed error in time."""
+    sample = Frames.of(np.arange(16) / 25, swaying(np.random.default_rng(1), np.zeros(16)), INSIDE)
+    source = Frames(sample.seconds[kept], sample.details[kept])
+    assert match_frames(sample, source, INSIDE, second=0.3, fps=25).distance == pytest.approx(0, abs=0.01)
+
+
 def test_limbs_that_lie_a_little_off_are_another_take_although_their_changes_correlate(stream):
     source, take = (swaying(np.random.default_rng(1), errors) for errors in (np.zeros(16), stream.normal(0, 0.7, 16)))
     match = matched(take, source)

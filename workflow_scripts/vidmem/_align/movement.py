@@ -191,7 +191,9 @@ def _shown_frames(
     near_line = np.where(errors <= max(MAX_TIME_ERROR_S, 0.51 * period), correlations, -np.inf)
     best = near_line.max(axis=1)
     ticks = np.floor(sample.seconds * fps + 1e-6)
-    candidates = np.flatnonzero(np.isfinite(best))
+    # Beyond the ends of the source, a frame has no partner. The first or last frame would only seem to differ from it.
+    is_within = np.abs(line.at(sample.seconds) - source.seconds[[0, -1]].mean()) <= np.ptp(source.seconds) / 2 + 0.51 * period
+    candidates = np.flatnonzero(np.isfinite(best) & is_within)
     ranked = candidates[np.lexsort((-best[candidates], ticks[candidates]))]
     rows = ranked[np.unique(ticks[ranked], return_index=True)[1]]
 
