@@ -141,14 +141,34 @@ def test_footage_without_key_frames_is_not_searched_to_its_end(tmp_path, monkeyp
     assert len(counted) < 305 * 2.2
 
 
-def test_an_edit_list_moves_the_end(tmp_path):
-    """A player shows the first five seconds; the packets behind are in the file."""
-    encode(tmp_path / "whole.mp4", count=COUNT, gop=50)
-    data = bytearray((tmp_path / "whole.mp4").read_bytes())
+def cut_by_edit_list(path, seconds):
+    """Make a player show only the first seconds of an MP4; the packets behind stay in the file."""
+    data = bytearray(path.read_bytes())
     place = data.index(b"elst") + 4 + 8
     scale_at = data.index(b"mvhd") + 4 + 12
-    data[place : place + 4] = (5 * int.from_bytes(data[scale_at : scale_at + 4], "big")).to_bytes(4, "big")
-    (tmp_path / "cut.mp4").write_bytes(bytes(data))
+    data[place : place + 4] = round(seconds * int.from_bytes(data[scale_at : scale_at + 4], "big")).to_bytes(4, "big")
+    path.write_bytes(bytes(data))
+
+
+@pytest.mark.parametrize("last", range(20, 24))
+def test_a_pause_is_not_added_to_the_end_that_an_edit_list_sets(tmp_path, last):
+    times = np.arange(40) / 8
+    times[last:] += 5
+    path = write_video(tmp_path / "a.mp4", 40, 8, times=times)
+    cut_by_edit_list(path, times[last] + 1 / 8)
+    with reader.open_video(path) as video:
+        assert video.length == pytest.approx(times[last] + 1 / 8)
+
+
+@pytest.mark.parametrize("fps", [1, 2, 4])
+def test_reordered_frames_at_a_low_rate_begin_no_other_recording(tmp_path, fps):
+    with reader.open_video(write_video(tmp_path / "a.mkv", 20, fps)) as video:
+        assert video.length == pytest.approx(20 / fps)
+
+
+def test_an_edit_list_moves_the_end(tmp_path):
+    encode(tmp_path / "cut.mp4", count=COUNT, gop=50)
+    cut_by_edit_list(tmp_path / "cut.mp4", 5)
     with reader.open_video(tmp_path / "cut.mp4") as opened:
         assert opened.length == pytest.approx(5.0, abs=0.05)
     assert "of 20 frames: the video ends at 5" in read(tmp_path / "cut.mp4", [4.0], 20)[0].reason

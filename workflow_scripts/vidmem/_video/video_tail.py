@@ -70,11 +70,14 @@ def _tail_from(file: File, container: av.container.InputContainer, stream: av.Vi
         if ticks is not None:
             container.seek(ticks, stream=stream)
         for packet in packets_of(container, stream):
+            if packet.is_discard:  # an edit list may hide the last packet, which has the length of the last frame
+                length = packet_ticks(file, stream, packet) * tick_s or length
             if packet.is_discard or not packet.size:
                 continue
             ticks = packet.dts if untimed or packet.pts is None else packet.pts
             time = max(latest + length, 0.0) if ticks is None else ticks * tick_s
-            decoded = time if packet.dts is None else packet.dts * tick_s
+            # After a seek, the first packets of Matroska have no decoding time. When they are shown is no substitute.
+            decoded = before if packet.dts is None else packet.dts * tick_s
             skipped += packet.dts is not None and steps.skips(packet.dts)
             if decoded < before - BACK_S:
                 passed, runs_on = latest + length - time, False
