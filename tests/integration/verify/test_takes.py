@@ -8,6 +8,7 @@ import pytest
 
 from photographs import photograph
 from takes import CAMERA_HZ, in_wide_shot, moment_of, repetition, sentence, write
+from vidmem._align.mismatch import MAX_CLOSE_MISMATCH
 from vidmem._duplicates.compare.frame_by_frame import second_look
 from vidmem._verify.copies import judge_pair
 from vidmem._verify.pairs import Pair
@@ -57,6 +58,29 @@ def test_a_copy_verifies_with_its_source_alone_and_a_repost_is_no_rival(scene, t
     finding = judged(sample, source, [repost, *others])
     assert (finding.verified, finding.duplicates) == (True, ("repost",))
     assert not judged(sample, others[0], [source, *others[1:]]).verified
+
+
+def with_ending(frames, number, side):
+    """The frames, with a small piece of some photograph in their second half."""
+    frames = frames.copy()
+    frames[len(frames) // 2 :, 70 : 70 + side, 12 : 12 + side] = photograph(number)[50 : 50 + side, 50 : 50 + side]
+    return frames
+
+
+@pytest.mark.parametrize(("draw", "side"), [(sentence, 4), (repetition, 8)])
+def test_clips_that_begin_with_the_same_frames_and_end_differently_are_not_close(tmp_path, draw, side):
+    source = write(tmp_path / "source.mp4", with_ending(draw(0), 0, side))
+    other_ending = judged(write(tmp_path / "other.mp4", with_ending(draw(0), 1, side)), source)
+    compressed = judged(write(tmp_path / "copy.mp4", with_ending(draw(0), 0, side), crf=28), source)
+    assert other_ending.verified
+    assert other_ending.mismatch > MAX_CLOSE_MISMATCH
+    assert compressed.mismatch < 0.1
+
+
+def test_a_logo_leaves_a_copy_close(tmp_path):
+    lettering = cv2.putText(np.zeros((96, 96), np.uint8), "AI", (66, 90), cv2.FONT_HERSHEY_SIMPLEX, 0.6, 255, 2)
+    copy = write(tmp_path / "copy.mp4", np.maximum(sentence(0), lettering[..., None]))
+    assert judged(copy, write(tmp_path / "source.mp4", sentence(0))).mismatch < 0.1
 
 
 @pytest.mark.parametrize("draw", [sentence, repetition])

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 import cv2
 import numpy as np
 
@@ -24,8 +26,13 @@ def mismatch_of(pair: Overlay) -> float:
     """
     if pair.correlation >= EQUAL_CORRELATION:  # the registration may have stopped early
         pair = max(pair, polish_overlay(pair), key=closeness_of)
-    softer, sharper = sorted(pair.details, key=_sharpness)
-    softened = _softened(sharper, _sharpness(softer), pair.inside)
+    return mismatch_of_details(pair.details, pair.inside)
+
+
+def mismatch_of_details(details: Iterable[np.ndarray], inside: np.ndarray) -> float:
+    """The same for the registered detail of two frames, float32 [h, w] each, which is 0 outside the mask `inside`."""
+    softer, sharper = sorted(details, key=_sharpness)
+    softened = _softened(sharper, _sharpness(softer), inside)
     difference = local_mean((softer - softened) ** 2, MISMATCH_SIDE).max()
     energy = local_mean(softer**2 + softened**2, MISMATCH_SIDE).max()
     return float(np.sqrt(difference / energy)) if energy > 0 else 1.0

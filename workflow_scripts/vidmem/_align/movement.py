@@ -13,6 +13,7 @@ import numpy as np
 
 from .._base.machine.faults import suppress_file_faults
 from .images import DETAIL_SIGMAS, FLAT_LEVELS, blurred, correlation, distances, local_mean
+from .mismatch import mismatch_of_details
 from .overlays import MIN_DIFFERING_DISTANCE, at_contrast_of
 from .speed import Line, fitted_line
 
@@ -44,6 +45,8 @@ NOISE_SHIFT_SHARE = 0.2
 """Fraction of the energy of noise or compression in such a square that a shift explains by chance."""
 MAX_TIME_ERROR_S = 0.06
 """Seconds by which a frame may lie beside the line. A change of the frame rate shifts each frame a little."""
+SPREAD_QUANTILE = 0.1
+"""Fraction of the frames at either end that the spread of their mismatches leaves out. One may be a blend of two shots."""
 REGISTRATION_CRITERIA = (cv2.TERM_CRITERIA_COUNT | cv2.TERM_CRITERIA_EPS, 6, 1e-4)
 """The registration of two frames stops after so many iterations, or when their correlation changes by less than this."""
 
@@ -81,6 +84,8 @@ class FrameMatch(NamedTuple):
         differing: fraction of the pixels at which a pair of frames differs, whether it moves there or not.
         levels: standard deviation over time, in grey levels, at the place where both move most.
         seconds: the length of the segment, in the video in which it is shorter.
+        mismatch_spread: how much more some pairs of frames differ than others; see mismatch_of. Noise and compression change
+            all frames alike. Two animations that begin with the same frames differ in the later ones.
     """
 
     correlation: float = 0.0
@@ -89,6 +94,7 @@ class FrameMatch(NamedTuple):
     differing: float = 1.0
     levels: float = 0.0
     seconds: float = SEGMENT_S
+    mismatch_spread: float = 0.0
 
     @property
     def distance(self) -> float:
@@ -149,6 +155,7 @@ def match_frames(
     source_changes = np.stack([*map(_moved, _changes(shown, line, fps), drifts)]) * inside
     changes = _changes(drawn, line, fps)
     variances = shared_variances(drawn, shown)
+    mismatches = [mismatch_of_details(pair, inside) for pair in zip(drawn * is_uncovered, registered * is_uncovered)]
     return FrameMatch(
         correlation=_weakest_correlation(changes, source_changes, variances),
         unshared=_unshared_movement(changes, source_changes) if is_uncovered.all() else 0.0,
@@ -156,6 +163,7 @@ def match_frames(
         differing=float(np.mean([distances(*pair) > MIN_DIFFERING_DISTANCE for pair in zip(drawn, registered)])),
         levels=math.sqrt(variances.max()),
         seconds=(np.ptp(sample.seconds[rows]) + 1 / fps) * min(1.0, abs(line.speed)),
+        mismatch_spread=float(np.ptp(np.quantile(mismatches, [SPREAD_QUANTILE, 1 - SPREAD_QUANTILE]))),
     )
 
 

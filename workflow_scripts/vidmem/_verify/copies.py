@@ -92,9 +92,10 @@ def _finding(comparison: RivalComparison, mismatch: float) -> Finding:
 
 
 def _mismatch_of_videos(pair: Pair, frames: FrameMatch) -> float:
-    """Only the same frames make a copy close. Its evidence may be lower than that of a close repetition."""
+    """Only the same frames, throughout, make a copy close. Its evidence may be lower than that of a close repetition."""
     if has_same_frames(frames):
-        return min(pair.mismatch if pair.change else 1.0, MAX_CLOSE_MISMATCH * frames.distance)
+        overall = min(pair.mismatch if pair.change else 1.0, MAX_CLOSE_MISMATCH * frames.distance)
+        return max(overall, frames.mismatch_spread)
     return pair.mismatch if pair.evidence == 1 else max(pair.mismatch, MAX_CLOSE_MISMATCH)
 
 
