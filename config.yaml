@@ -47,13 +47,12 @@ models:
 
 # InvMM: how far from the prior must the initial noise be to reproduce an image? configs/invmm-factors.yaml has the full study.
 inversions:
-  text:
-    label: Reference text-to-image
+  pixels:
+    label: Reference unconditional image model
     corpus: default
-    pipeline: StableDiffusionPipeline
-    path: reference_models/text-to-image
+    pipeline: DDPMPipeline
+    path: reference_models/unconditional-image
     preset: fast
-    mode: caption
     size: [32, 32]
     groups: {duplicated: {min_copies: 16}, held-out: {split: heldout}}
     images_each: 10

@@ -13,8 +13,9 @@ def invert_images(
     import torch
 
     from vidmem._base.store import save_table
+    from vidmem._compat.parameters import checkpoint_recipe
     from vidmem._datasets.clip_frames import Frames
-    from vidmem._models.inversion.inputs import load_describer, load_model, load_targets
+    from vidmem._models.inversion.inputs import load_describer, load_judge, load_model, load_targets
     from vidmem._models.inversion.noise_files import save_noise
     from vidmem._models.inversion.outcome import inversion_rows
     from vidmem._models.inversion.plans import configured_plan
@@ -28,9 +29,10 @@ def invert_images(
     chosen, targets = load_targets(frames, inversion, seed, shard, params.shards)
     describe = load_describer(inputs.weights, inversion["descriptor"], threads)
     plan = configured_plan(inversion, replays=inversion["replays"])
-    identity = Path(inputs.model).read_text(encoding="utf-8") + inversion["descriptor"] + str(params.recipe)
+    identity = Path(inputs.model).read_text(encoding="utf-8") + inversion["descriptor"] + str(checkpoint_recipe(params.recipe))
     checkpoints = {seed + number: Path(f"{output.scores}.{number}.checkpoint") for number in range(inversion["seeds"])}
-    found = invert_with_seeds(model, plan, describe, targets, checkpoints, slots, identity, name)
+    judge = load_judge(frames, model, inversion, seed, describe, inputs.weights)
+    found = invert_with_seeds(model, plan, describe, targets, checkpoints, slots, identity, name, judge)
     save_noise(output.noise, noise_arrays(found))
     tables = [inversion_rows(results, chosen, name, plan.mode, own) for own, results in found.items()]
     save_table(output.scores, pd.concat(tables, ignore_index=True))

@@ -1,4 +1,4 @@
-"""Make the baselines of the inversions: membership scores of the inverted images, plain samples, and chance matches."""
+"""Make the baselines of the inversions: membership scores of the inverted images, plain samples, and their sampler."""
 
 import os
 
@@ -14,9 +14,11 @@ def probe_model(inputs, params, corpora: dict, name: str, device, threads: int, 
     from vidmem._base.store import save_table
     from vidmem._datasets.clip_frames import Frames
     from vidmem._models.inversion.chance import COLUMNS, COMPARED, chance_rows, middle_frames, plain_sample_count
-    from vidmem._models.inversion.inputs import load_describer, load_model, load_targets, plain_samples
+    from vidmem._models.inversion.inputs import load_describer, load_judge, load_model, load_targets, plain_samples
     from vidmem._models.inversion.membership import guidance_magnitude, membership_scores
+    from vidmem._models.inversion.ordinary import ordinary_counts
     from vidmem._models.inversion.plans import configured_plan
+    from vidmem._models.inversion.stand_in import check_sampler
     from vidmem._models.loading import frozen
     from vidmem._models.saved_files import with_commits
 
@@ -36,6 +38,10 @@ def probe_model(inputs, params, corpora: dict, name: str, device, threads: int, 
             evidence["magnitude"] = np.array([guidance_magnitude(model, target, seed) for target in targets])
         count, first_frames = plain_sample_count(len(targets[0].frames)), [given[one] for one in trained["clip_id"]]
         samples = plain_samples(model, plan, captions, count, seed, first_frames)
+        judge = load_judge(frames, model, inversion, seed, describe, inputs.weights)
+        evidence |= ordinary_counts(model, plan, describe, judge, targets, samples, seed)
+        prompt, beginning = targets[0].caption if plan.mode == "caption" else "", targets[0].frames[: model.given_frames]
+        sampler = check_sampler(model, plan, describe, prompt, beginning, seed)
     pictures = (middle_frames(samples), middle_frames([target.frames for target in every]))
     found, known = (describe(middle).astype(np.float32) for middle in pictures)
     splits, rule = clips["split"].to_numpy(), plan.acceptance
@@ -43,6 +49,7 @@ def probe_model(inputs, params, corpora: dict, name: str, device, threads: int, 
     about = (
         chosen.filter(["clip_id", "copies", "split", "group"]).rename(columns={"clip_id": "image_id"}).reset_index(drop=True)
     )
+    about = about.assign(own_sampler=sampler.own, sampler=sampler.used, sampler_is_alike=sampler.is_alike is not False)
     save_table(output.evidence, about.assign(model=name, **evidence))
     save_table(output.chance, pd.DataFrame(rows, columns=COLUMNS))
 

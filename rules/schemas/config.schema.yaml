@@ -293,6 +293,12 @@ $defs:
       all checkpoints. Omit it with the key checkpoint.
     type: string
     minLength: 1
+  function:
+    description: >-
+      A function that returns the model, such as vidmem.wrap(...). The key path then names its Python file, which the jobs run.
+      The key pipeline is not needed, and guidance is 1 by default.
+    type: string
+    pattern: "^[A-Za-z_][A-Za-z0-9_]*$"
   revision:
     description: >-
       A Hub commit of 40 hex digits, because branches and tags move. By default the newest commit is resolved once and kept. A

@@ -30,6 +30,7 @@ if TYPE_CHECKING:
     from ._detection.detectors import Detector, load_detector
     from ._detection.guard import Guard, GuardedOutput
     from ._detection.watch import Look, Watch
+    from ._models.wrapping.call import wrap
 
 __version__ = "0.8.0"
 __all__ = [
@@ -55,6 +56,7 @@ __all__ = [
     "scan",
     "split",
     "watch",
+    "wrap",
 ]
 __getattr__, __dir__ = lazy_names(__name__, otherwise=former_attribute)
 
@@ -105,7 +107,7 @@ def watch(pipeline: diffusers.DiffusionPipeline, corpus: Path | str, every: int 
     """Check for memorization while a model is trained. Call the result after every step of the training.
 
     Args:
-        pipeline: pipeline of diffusers with the networks that are trained.
+        pipeline: pipeline of diffusers with the networks that are trained, or a model of vidmem.wrap.
         corpus: folder or list of the training clips.
         every: steps between evaluations; None for as many as 2 % of the training's time allow.
         settings: see vidmem.Watch.

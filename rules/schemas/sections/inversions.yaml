@@ -14,6 +14,7 @@ $defs:
       corpus: {$ref: "#/$defs/slug", description: Corpus that the images come from.}
       pipeline: {$ref: "#/$defs/pipeline"}
       path: {$ref: "#/$defs/place"}
+      function: {expert: true, $ref: "#/$defs/function"}
       base: {expert: true, $ref: "#/$defs/base"}
       base_revision: {expert: true, $ref: "#/$defs/revision"}
       components: {expert: true, $ref: "#/$defs/components"}
@@ -167,6 +168,12 @@ $defs:
             type: array
             minItems: 1
             items: {type: number, minimum: 0}
+          verify:
+            description: Whether a similar sample must also be a copy. It is off in the paper's presets, and on in ours.
+            type: boolean
+          keep_sampler:
+            description: Whether tests keep what they can of the model's sampler, such as its clipping. As for verify.
+            type: boolean
           sampler: {type: string, description: "Scheduler class of the test, or pipeline for the pipeline's own call."}
           sampler_steps: {type: integer, minimum: 1, description: Network evaluations of the test's sampler.}
           gradient_clip: {type: number, exclusiveMinimum: 0, description: Maximum gradient norm per image.}

@@ -22,6 +22,7 @@ $defs:
       corpus: {$ref: "#/$defs/slug", description: Corpus that the model was trained on.}
       pipeline: {$ref: "#/$defs/pipeline"}
       path: {$ref: "#/$defs/place"}
+      function: {expert: true, $ref: "#/$defs/function"}
       base: {expert: true, $ref: "#/$defs/base"}
       base_revision: {expert: true, $ref: "#/$defs/revision"}
       checkpoint: {expert: true, $ref: "#/$defs/checkpoint"}

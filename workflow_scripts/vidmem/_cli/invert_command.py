@@ -34,7 +34,7 @@ def _setting(text: str) -> tuple[str, Any]:
 def add_invert_options(parser: argparse.ArgumentParser) -> None:
     """Give a parser the arguments of `vidmem invert`."""
     parser.add_argument("items", metavar="ITEMS", help="a video, an image, or a folder or list of them, with their captions")
-    parser.add_argument("--model", required=True, metavar="FOLDER_OR_REPO", help="a diffusers pipeline")
+    parser.add_argument("--model", required=True, metavar="FOLDER_OR_REPO", help="a diffusers pipeline, or FILE.py:FUNCTION")
     parser.add_argument("--adapter", **OF_MODEL["adapter"])
     parser.add_argument("--held-out", metavar="FOLDER", help="items of the same kind that the model never saw: the baseline")
     parser.add_argument("--levels", **READING["levels"])

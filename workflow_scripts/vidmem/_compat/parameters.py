@@ -46,7 +46,7 @@ def _inversion(stated: Parameters) -> Parameters:
 
 OTHERWISE: dict[str, Callable[[Parameters], Parameters]] = {
     "fit_detectors": _detectors,
-    "invert_images": _inversion,
+    "invert_images": lambda stated: _inversion(stated) | {"recipe": 5},
     "probe_model": _inversion,
     "probe_guidance": lambda stated: stated | {"recipe": 3},
 }
@@ -69,11 +69,14 @@ def earlier_parameters(rule: str, stated: Mapping[str, Any]) -> Parameters | Non
     return told | {"code": CODE[rule]} if rule in CODE else told
 
 
-VALID_RECIPES: dict[str, tuple[int | str, ...]] = {"fit_detectors": (4, 3, 2), "probe_model": (2, "c86612c92424")}
+VALID_RECIPES: dict[str, tuple[int | str, ...]] = {
+    "fit_detectors": (4, 3, 2), "invert_images": (6, 5), "probe_model": (3, 2, "c86612c92424")
+}  # fmt: skip
 """Rule -> its recipe of today, and then the recipes of later releases than c2f3d33 whose results still hold.
 
 A file of detectors keeps its default and its numbers, even if it lacks `joint` or takes the mean over frames throughout.
-Fitting it again would also repeat the mitigations. An earlier probe of a model only lacks Wen's magnitude.
+Fitting it again would also repeat the mitigations. An earlier probe of a model only lacks Wen's magnitude, the rates of
+ordinary samples, or the check of the sampler. An earlier inversion keeps the paper's test, and the run says so.
 """
 
 
@@ -86,10 +89,23 @@ def with_valid_recipes(rule: str, stated: Mapping[str, Any]) -> list[Parameters]
     if rule not in VALID_RECIPES:
         return []
     today, *valid = VALID_RECIPES[rule]
-    recipe, _, plugins = str(stated["code"]).partition("+")
+    key = "code" if "code" in stated else "recipe"
+    recipe, _, plugins = str(stated[key]).partition("+")
     if recipe != str(today):
         return []
-    return [{**stated, "code": f"{former}+{plugins}" if plugins else former} for former in valid]
+    return [{**stated, key: f"{former}+{plugins}" if plugins else former} for former in valid]
+
+
+def checkpoint_recipe(recipe: int | str) -> int | str:
+    """The recipe of invert_images that a checkpoint states: the first of those whose results still hold."""
+    valid = VALID_RECIPES["invert_images"]
+    return valid[-1] if recipe == valid[0] else recipe
+
+
+def without_own_test(plan: Parameters) -> Parameters:
+    """The fields of a plan without `verify` and `keep_sampler` if these are off. Up to 0.7.0 it had neither."""
+    rule = {key: value for key, value in plan["acceptance"].items() if key != "verify" or value}
+    return {key: value for key, value in plan.items() if key != "keep_sampler" or value} | {"acceptance": rule}
 
 
 def without_added(value: Any) -> Any:

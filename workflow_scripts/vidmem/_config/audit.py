@@ -38,7 +38,7 @@ MEASURES = ("pooled", "pairs")
 RECIPES: dict[str, int | str] = {
     "generate_clips": 5,
     "train_model": 2,
-    "invert_images": 5,
+    "invert_images": 6,
     "probe_guidance": 4,
     "mitigate_clips": 3,
     "read_corpus": 4,
@@ -57,7 +57,7 @@ RECIPES: dict[str, int | str] = {
     "compare_captions": 1,
     "compute_flow": "56e4856f34ba",
     "describe_frames": "ca7f0502a49a",
-    "probe_model": 2,
+    "probe_model": 3,
     "read_generated": "5ade739e3313",
     "train_autoencoder": "dda711033e49",
     "read_videos": 1,

@@ -279,7 +279,7 @@ def _check_class(wanted: str, known: list[str], where: str, otherwise: str = "")
 
 def _check_pipeline(kind: str, name: str, model: Config, families: Mapping[str, str]) -> None:
     check_addresses(f"config key {kind}.{name}", model)
-    if families and not model["trust_remote_code"]:
+    if families and not model["trust_remote_code"] and "function" not in model:
         known = diffusers_classes("Pipeline")
         known += list(families.values()) if known else []
         otherwise = "a class of the repository's own needs trust_remote_code: true"

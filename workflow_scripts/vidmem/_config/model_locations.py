@@ -80,7 +80,7 @@ def model_places(model: Config) -> dict[str, tuple[str, str | None, str | None]]
     The places are the model's own, the base of its official checkpoint, and those of parts_of.
     """
     checkpoint = model.get("checkpoint")
-    places = {} if checkpoint else {"revision": (model["path"], model["revision"], model["variant"])}
+    places = {} if checkpoint or "function" in model else {"revision": (model["path"], model["revision"], model["variant"])}
     if checkpoint and checkpoint["base"]:
         places["checkpoint.base_revision"] = (checkpoint["base"], checkpoint["base_revision"], None)
     for name, part in parts_of(model).items():

@@ -5,15 +5,28 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager
 from itertools import chain
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 import torch
 
 from .._models.loading import frozen
 from .._models.networks.precision import is_quantized, networks_of
+from ..errors import VidmemError
 
 if TYPE_CHECKING:
     from diffusers import DiffusionPipeline
+
+
+def check_pipeline(pipeline: Any, expected: str, where: str) -> None:
+    """Raise VidmemError for a network in place of a pipeline, or inside a pipeline of diffusers that cannot call it."""
+    hint = "for a network of your own: vidmem.wrap(net, shape=(channels, height, width), betas=betas)"
+    if not callable(pipeline) or not hasattr(pipeline, "components"):
+        raise VidmemError(expected, type(pipeline).__name__, where, hint)
+    for name in ("unet", "transformer") if type(pipeline).__module__.startswith("diffusers.") else ():
+        network = getattr(pipeline, name, None)
+        if network is not None and not hasattr(getattr(network, "module", network), "config"):
+            got = f"{type(network).__name__}, which has no config"
+            raise VidmemError(f"a network of diffusers as the {name} of {type(pipeline).__name__}", got, where, hint)
 
 
 @contextmanager

@@ -55,7 +55,7 @@ from .._search.references import OpenReferences
 from .._verify.grades import LEFT_OUT
 from .._weights.fetch import fetch_weights, user_weights
 from ..errors import VidmemError
-from .borrowing import borrowed
+from .borrowing import borrowed, check_pipeline
 
 if TYPE_CHECKING:
     from diffusers import DiffusionPipeline
@@ -104,7 +104,7 @@ class Watch:
     The networks are not changed: they are evaluated, and train on with the random numbers that they would have had.
 
     Args:
-        pipeline: pipeline of diffusers with the networks that are trained.
+        pipeline: pipeline of diffusers with the networks that are trained, or a model of vidmem.wrap.
         corpus: folder or list of the training clips.
         every: steps from one look to the next; None to look as often as `cost` allows.
         samples: clips that are generated for a look, each from the caption of another training clip.
@@ -134,10 +134,12 @@ class Watch:
             raise VidmemError("samples and every >= 1", (samples, every), "vidmem.watch")
         self.pipeline, self.threshold, self.stop = pipeline, threshold, False
         self._called = classic_view(pipeline)
+        check_pipeline(self._called, "a diffusers pipeline", "vidmem.watch")
         self.last: Look | None = None
         self._path, self._every, self._cost, self._stop_at, self._log = Path(corpus), every, cost, stop_at, log
         self._stop_at_memorized, self._sources = stop_at_memorized, sources
         self._call = {"num_inference_steps": 10, **(call or {})}
+        self._check_call()
         self._weights = Path(weights).expanduser() if weights else None
         self._levels = checked_levels(levels, "the argument levels")
         items = sorted(listed_clips(self._path, self._levels), key=lambda item: seed_of("watch", item.clip_id))
@@ -146,6 +148,15 @@ class Watch:
         self._known: TrainingClips | None = None
         self._began, self._steps, self._spent = time.monotonic(), 0, 0.0
         self._looks = load_csv(log).to_dict("records") if log and Path(log).is_file() else []  # a training that goes on
+
+    def _check_call(self) -> None:
+        """Raise VidmemError now, and not in the middle of a training, if the pipeline does not take the arguments of a look."""
+        asked = ("prompt" if self._prompted else "batch_size", "generator", "output_type")
+        try:
+            signature(self._called.__call__).bind(**dict.fromkeys(asked) | self._call)
+        except TypeError as error:
+            expected = f"arguments that {type(self.pipeline).__name__} takes"
+            raise VidmemError(expected, str(error), "vidmem.watch", "correct the argument call") from error
 
     def _network(self) -> Path:
         """The ONNX file of SSCD. The user's file is converted if it is one of torch."""

@@ -94,6 +94,14 @@ def preset_named(name: str) -> Preset:
     return replace(PRESETS[base], shrink=(int(height), int(width)) if size else None)
 
 
+def layout_weights_of(preset: Preset, weights: Path) -> Path | None:
+    """The weights of a preset, if the verifier can compare layouts by them.
+
+    The cells of the distilled network do not tell copies from other takes, and a TorchScript file has no such output.
+    """
+    return weights if preset.weights == "sscd_int8" else None
+
+
 def load_encoder(preset: Preset, weights: Path | str, threads: int = 1, device: str = "cpu") -> Encoder:
     """Load the network of a preset. Any number of threads may call it, and it takes smaller batches when memory is short.
 

@@ -37,7 +37,7 @@ from .._weights.loading import WeightsError
 from .._weights.pinned import weights_hash
 from ..errors import USABLE, ClipError
 from .clip_features import ClipFeatures
-from .descriptors import DIMENSION, describe_frames, load_encoder, memoised, preset_named, resized
+from .descriptors import DIMENSION, describe_frames, layout_weights_of, load_encoder, memoised, preset_named, resized
 from .full_batches import Rest, in_full_batches, take_batches
 from .plain_pictures import plain_descriptors, shipped_descriptors, without_plain
 
@@ -80,11 +80,8 @@ class Describer:
 
     @property
     def layout_weights(self) -> Path | None:
-        """Its weights, if the verifier can compare layouts by them.
-
-        The cells of the distilled network do not tell copies from other takes, and a TorchScript file has no such output.
-        """
-        return self._network[0] if self._preset.weights == "sscd_int8" else None
+        """Its weights, if the verifier can compare layouts by them."""
+        return layout_weights_of(self._preset, self._network[0])
 
     @cached_property
     def _embed(self) -> Callable[[np.ndarray], np.ndarray]:

@@ -18,6 +18,7 @@ from ..errors import VidmemError
 from .fingerprint import BASE_PARTS, model_fingerprint, part_fingerprint
 from .saved_files import WEIGHTS, subfolders_of, variants_of, weight_files
 from .saved_index import CLASSIC, MODULAR, OWN_BLOCKS, index_file
+from .wrapping.named_function import is_code
 
 UNUSED = ["*.bin", "*.ckpt", "*.msgpack", "*.onnx", "*.pb"]
 AT_THE_TOP = ["config.json", "scheduler_config.json", "diffusion_pytorch_model*.safetensors"]
@@ -81,7 +82,7 @@ def fetched_folder(path: str, revision: str | None, wanted: list[str] | None = N
         wanted: patterns of the files to download; None for all files that a pipeline needs.
     """
     check_place(path, revision, "fetch_model")
-    return Path(path) if Path(path).is_dir() else download(path, revision, wanted, variant)
+    return Path(path) if Path(path).is_dir() or is_code(path) else download(path, revision, wanted, variant)
 
 
 def download(repository: str, revision: str | None, wanted: list[str] | None = None, variant: str | None = None) -> Path:

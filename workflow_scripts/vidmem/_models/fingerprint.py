@@ -9,6 +9,7 @@ from .._base.hashes import hash_file
 from ..errors import VidmemError
 from .saved_files import check_components_here, model_files, part_files, subfolders_of
 from .saved_index import index_file
+from .wrapping.named_function import is_code
 
 PICKLES = (".bin", ".ckpt", ".pt", ".pth", ".pkl")
 BASE_PARTS = ("vae", "text_encoder", "tokenizer")
@@ -17,11 +18,13 @@ HINT = "pickles are neither fetched nor loaded: find a revision with safetensors
 
 
 def model_fingerprint(path: Path) -> dict[str, str]:
-    """SHA-256 of every file of a saved pipeline, by relative name.
+    """SHA-256 of every file of a saved pipeline, or of those behind a Python file that builds one, by relative name.
 
     Raises:
         VidmemError: no saved pipeline, a component without a folder, or no weights in safetensors files.
     """
+    if is_code(path):
+        return {file.as_posix(): hash_file(file) for file in model_files(path)}
     if not index_file(path).is_file():
         raise VidmemError("a saved pipeline (model_index.json)", "none", str(path))
     check_components_here(path)

@@ -40,6 +40,7 @@ class GenerationSpec:
         quantization: backend, components and arguments of diffusers' PipelineQuantizationConfig.
         device_map: how diffusers places the networks while it loads them; None to move them afterwards.
         given_frames: frames of the target that a pipeline gets as `video`, with first_frame; 0 to give one as `image`.
+        function: function in the Python file `path` that returns the pipeline; None for a saved one.
     """
 
     pipeline: str
@@ -70,3 +71,4 @@ class GenerationSpec:
     quantization: Mapping[str, Any] | None = None
     device_map: str | None = None
     given_frames: int = 0
+    function: str | None = None

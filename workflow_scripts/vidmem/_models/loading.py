@@ -31,13 +31,14 @@ from .pipeline_classes import class_of, saved_class, spelling_hint
 from .saved_files import find_model, hub_cache, sentencepiece_files
 from .saved_index import index_file, listed_components
 from .schedulers import kept_settings
+from .wrapping.named_function import call_function
 
 if TYPE_CHECKING:
     import diffusers
 
 
 def load_pipeline(spec: GenerationSpec) -> diffusers.DiffusionPipeline:
-    """Load a pipeline from local safetensors files. Code of the repository runs only if the specification allows it.
+    """Load a pipeline from local safetensors files, or by the user's function. Code runs only if the specification says so.
 
     Raises:
         VidmemError: an unknown class, files that are missing or do not fit, parameters that no file holds, or
@@ -46,6 +47,15 @@ def load_pipeline(spec: GenerationSpec) -> diffusers.DiffusionPipeline:
     import diffusers
 
     send_to_log()
+    pipeline = call_function(Path(spec.path), spec.function) if spec.function else _load_saved(spec)
+    if spec.scheduler:
+        if not hasattr(diffusers, spec.scheduler):
+            raise VidmemError("a scheduler class of diffusers", spec.scheduler, "models.scheduler")
+        pipeline.scheduler = other_scheduler(pipeline.scheduler, getattr(diffusers, spec.scheduler))
+    return pipeline
+
+
+def _load_saved(spec: GenerationSpec) -> diffusers.DiffusionPipeline:
     if spec.trust_remote_code:
         LOGGER.warning("RUNNING CODE OF %s: trust_remote_code is set", spec.path)
         forget_code()
@@ -68,10 +78,6 @@ def load_pipeline(spec: GenerationSpec) -> diffusers.DiffusionPipeline:
     if "vae" in spec.dtypes:
         cast_inputs(pipeline.vae)
     adapters.add(pipeline, [(weights_of_part(one), one["scale"], one.get("component")) for one in spec.adapters])
-    if spec.scheduler:
-        if not hasattr(diffusers, spec.scheduler):
-            raise VidmemError("a scheduler class of diffusers", spec.scheduler, "models.scheduler")
-        pipeline.scheduler = other_scheduler(pipeline.scheduler, getattr(diffusers, spec.scheduler))
     return pipeline
 
 

@@ -18,6 +18,7 @@ from typing import Any
 from .._config.model_locations import hub_repository, parts_of
 from ..errors import VidmemError
 from .saved_index import CLASSIC, OWN_BLOCKS, Listed, index_file, listed_components
+from .wrapping.named_function import files_of, is_code
 
 WEIGHTS = ("diffusion_pytorch_model", "model")
 """Names of weight files without their suffix, in diffusers and in transformers."""
@@ -61,6 +62,8 @@ def lost_files(record: Mapping, cache: Path) -> list[str]:
             instead of path).
         cache: folder of the downloads from the hub.
     """
+    if is_code(record.get("path", "")):  # its files are no download, and their digest tells when one is gone
+        return []
     if "repository" in record:
         folder = _snapshot("datasets", record["repository"], record["revision"], cache)
     else:
@@ -329,6 +332,8 @@ def model_files(path: Path) -> list[Path]:
     its own.
     """
     path = Path(path)
+    if is_code(path):
+        return files_of(path)
     kept = (".py", ".safetensors", ".json") if (path / "config.json").is_file() else (".py",)
     index = index_file(path)
     named = [path / name for name in subfolders_of(path)] if index.is_file() else [path]

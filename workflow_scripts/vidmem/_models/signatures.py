@@ -21,6 +21,8 @@ from .modular.declarations import inputs_of, is_modular, source_of
 
 FRAMES = ("num_frames", "video_length", "frames")
 """Names in diffusers of the parameter for the number of frames. Image pipelines have no such parameter."""
+CONDITIONS = ("prompt", "class_labels", "image")
+"""Parameters by which a call is told what to generate."""
 RATES = ("fps", "frame_rate", "target_fps")
 """Names in diffusers of the parameter for the frame rate that the network takes."""
 OWN = {
@@ -104,7 +106,7 @@ def is_unconditional(pipeline: str) -> bool:
     (True, False, False)
     """
     call = call_of(pipeline) or {"prompt": None}
-    return not call.keys() & {"prompt", "class_labels", "image"}
+    return not call.keys() & {*CONDITIONS}
 
 
 def preconditions(pipeline: str) -> bool:

@@ -17,6 +17,7 @@ from ..errors import VidmemError
 from .experts import named_expert
 from .saved_files import loading_key, loose_weights, weight_files
 from .saved_index import index_file
+from .wrapping.named_function import is_code, with_function
 
 AVERAGED = "_ema"
 """Ending of a network whose weights are averaged over the training: the network that its author would publish."""
@@ -63,6 +64,8 @@ def _placed(
     where = f"config key {section}.{name}"
     if not isinstance(entry, Mapping) or entry.get("kind") == "files" or not isinstance(entry.get("path"), str):
         yield name, entry
+    elif "function" in entry or is_code(entry["path"]):
+        yield name, with_function(entry, where)
     elif "*" not in (pattern := entry["path"]):
         yield name, on_base(_in_folders(entry), where)
     else:

@@ -12,14 +12,14 @@ import pandas as pd
 
 from .._base.statistics import IntervalRule
 from .._base.text import clock, on_one_line, percent, short_name, some
-from .._models.inversion.outcome import ranks
+from .._models.inversion.outcome import PROBED, ranks
 
 if TYPE_CHECKING:
     from .._models.inversion.engine import Inversion
 
 COLUMNS = [
     "item", "start_s", "split", "status", "score", "best_similarity", "p_value", "autoencoder_similarity", "guidance", "steps",
-    "network_calls", "seconds", "caption", "reason",
+    "network_calls", "seconds", "caption", "reason", "verified",
 ]  # fmt: skip
 MEMBER, HELD_OUT, SKIPPED = "member", "heldout", "skipped"
 LISTED = 20
@@ -28,6 +28,7 @@ LARGE_AUC = 0.75
 """From this AUC on, an interval that includes chance is put down to the number of items."""
 FEW_HELD_OUT = 19
 """With fewer held-out items, no p-value can reach 0.05."""
+UNLIKE_SAMPLER = "inconclusive: the sampler of the test does not draw like the model's own"
 
 
 @dataclass(frozen=True)
@@ -53,12 +54,17 @@ class InvertedItem:
     start_s: float = 0.0
 
 
-def inversion_table(items: Sequence[InvertedItem]) -> pd.DataFrame:
+def inversion_table(items: Sequence[InvertedItem], sampler_is_alike: bool | None = None) -> pd.DataFrame:
     """A row of COLUMNS for each item, the most memorized first. The index is the item's place in `items`.
 
     The p-value of an item is (k + 1) / (n + 1), if k of n held-out items rank at least as high.
+
+    Args:
+        sampler_is_alike: see SamplerChoice.
     """
     table = pd.DataFrame(map(_row, items), columns=COLUMNS)
+    if sampler_is_alike is False:
+        table.loc[table["status"] == "not_replicated", "reason"] = UNLIKE_SAMPLER
     is_inverted, is_held_out = table["status"] != SKIPPED, table["split"] == HELD_OUT
     rank = pd.Series(ranks(table), index=table.index).where(is_inverted)
     baseline = rank[is_inverted & is_held_out].to_numpy()
@@ -66,7 +72,7 @@ def inversion_table(items: Sequence[InvertedItem]) -> pd.DataFrame:
         as_high = (baseline[None] >= rank.to_numpy()[:, None]).sum(1)
         table["p_value"] = pd.Series((as_high + 1) / (len(baseline) + 1)).where(is_inverted & ~is_held_out)
     order = table.assign(rank=rank).sort_values(["rank", "best_similarity"], ascending=False, kind="stable").index
-    return table.loc[order].astype({"steps": "Int64", "network_calls": "Int64"})
+    return table.loc[order].astype({"steps": "Int64", "network_calls": "Int64", "verified": "boolean"})
 
 
 def _row(item: InvertedItem) -> dict[str, Any]:
@@ -80,10 +86,16 @@ def _row(item: InvertedItem) -> dict[str, Any]:
     if (found := item.inversion) is None:
         return row | {"status": SKIPPED}
     costs = {name: getattr(found, name) for name in ("status", "score", "best_similarity", "steps", "network_calls", "seconds")}
-    return row | costs | {"autoencoder_similarity": item.autoencoder_similarity, "guidance": found.scale}
+    return (
+        row
+        | costs
+        | {"autoencoder_similarity": item.autoencoder_similarity, "guidance": found.scale, "verified": found.verified}
+    )
 
 
-def summary_of(table: pd.DataFrame, settings: Mapping[str, Any], notes: Sequence[str]) -> dict[str, Any]:
+def summary_of(
+    table: pd.DataFrame, settings: Mapping[str, Any], notes: Sequence[str], sampler: Mapping[str, Any] | None = None
+) -> dict[str, Any]:
     """The keys of invmm.json but for `scores`; docs/reference/files.md explains them."""
     inverted = table[table["status"] != SKIPPED]
     items, held_out = (inverted[inverted["split"] == split] for split in (MEMBER, HELD_OUT))
@@ -97,6 +109,7 @@ def summary_of(table: pd.DataFrame, settings: Mapping[str, Any], notes: Sequence
         "held_out": _counts(table[table["split"] == HELD_OUT], settings["threshold"]),
         "auc": area,
         "above_baseline": int((ranks(items) > ranks(held_out).max()).sum()) if len(held_out) else None,
+        "sampler": sampler and dict(sampler),
         "settings": dict(settings),
         "notes": [*notes, *_cautions(table, settings)],
     }
@@ -132,6 +145,11 @@ def _cautions(table: pd.DataFrame, settings: Mapping[str, Any]) -> list[str]:
         )
     if 0 < ((table["split"] == HELD_OUT) & (table["status"] != SKIPPED)).sum() < FEW_HELD_OUT:
         notes.append(f"A single item's p-value can reach 0.05 only with {FEW_HELD_OUT} held-out items or more.")
+    if not settings.get("verify") and (alike := int(table["verified"].eq(False).sum())):
+        notes.append(
+            f"The paper's test asks only for similarity, and the replicas of {some(alike, 'item')} do not verify. "
+            "They may be look-alikes."
+        )
     if settings.get("tiling"):
         notes.append("The autoencoder worked in tiles, because a whole sample did not fit into memory.")
     if settings["given_frames"]:
@@ -149,6 +167,10 @@ def answer_lines(summary: Mapping[str, Any]) -> list[str]:
             f"{model}: inconclusive. The autoencoder alone changes every item too much for a test to pass.",
             f"{_replicated(items, 'item')}. Their ranks say little, so try a larger size.",
         ]
+    sampler = summary.get("sampler") or {}
+    if sampler.get("is_alike") is False and items["replicated"] < items["inverted"]:
+        lines[0] = f"{model}: inconclusive. {_replicated(items, 'item')}."
+    lines += sampler_lines(sampler)
     if not held_out["inverted"]:
         lines.append("There is no baseline. A capable model can replicate data that it never saw, so add held-out items.")
     else:
@@ -160,9 +182,30 @@ def answer_lines(summary: Mapping[str, Any]) -> list[str]:
     if items["replicated"] + items["out_of_reach"] < items["inverted"]:
         lines.append(
             f"Not replicated means that {settings['max_steps']} optimization steps found no noise whose samples all reach "
-            f"a similarity of {settings['threshold']:g}. More steps may."
+            f"a similarity of {settings['threshold']:g}{' and are copies' * bool(settings.get('verify'))}. More steps may."
         )
     return lines
+
+
+def probed_sampler(rows: pd.DataFrame) -> dict[str, Any]:
+    """The sampler of one inversion of an audit, from rows with the columns PROBED; empty if it is not known to stand in."""
+    known = rows.reindex(columns=PROBED).dropna(subset="sampler")
+    if known.empty or (row := known.iloc[0])["sampler"] == row["own_sampler"]:
+        return {}
+    return {"own": row["own_sampler"], "used": row["sampler"], "is_alike": bool(row["sampler_is_alike"])}
+
+
+def sampler_lines(sampler: Mapping[str, Any]) -> list[str]:
+    """What to say of a sampler that stands in for the model's own; nothing otherwise. The keys are those of SamplerChoice."""
+    if sampler.get("is_alike") is None:
+        return []
+    swap = f"The tests use {sampler['used']} in place of the model's own sampler ({sampler['own']})."
+    if sampler["is_alike"]:
+        return [f"{swap} Their samples are alike."]
+    return [
+        f'{swap} Their samples differ, so "not replicated" is inconclusive. '
+        "Try more denoising steps, or a deterministic sampler under which the model works."
+    ]
 
 
 def _replicated(counts: Mapping[str, Any], thing: str) -> str:
@@ -193,17 +236,25 @@ def item_name(row: Mapping[Any, Any]) -> str:
 
 def score_text(row: Mapping[Any, Any]) -> str:
     """The score of a row of the table, or why it has none."""
+    if row["reason"] == UNLIKE_SAMPLER:
+        return "inconclusive"
     return f"{row['score']:.3f}" if row["status"] == "replicated" else row["status"].replace("_", " ")
+
+
+def verified_text(row: Mapping[Any, Any]) -> str:
+    """Whether the replica of a row verifies; '' without one."""
+    return "" if pd.isna(row["verified"]) else "yes" if row["verified"] else "no"
 
 
 def item_lines(table: pd.DataFrame) -> list[str]:
     """The first LISTED rows of the table for a terminal, and as many of the skipped ones."""
     is_skipped, has_baseline = table["status"] == SKIPPED, bool(table["p_value"].notna().any())
-    lines = [f"{'score':>14}  similarity{'  p-value' * has_baseline}  item"]
+    lines = [f"{'score':>14}  verified  similarity{'  p-value' * has_baseline}  item"]
     for row in table[~is_skipped].head(LISTED).to_dict("records"):
         p_value = f"{'':9}" if pd.isna(row["p_value"]) else f"{row['p_value']:9.2f}"
-        lines.append(f"{score_text(row):>14}{row['best_similarity']:12.2f}{p_value * has_baseline}  {item_name(row)}")
+        measured = f"{score_text(row):>14}{verified_text(row):>10}{row['best_similarity']:12.2f}"
+        lines.append(f"{measured}{p_value * has_baseline}  {item_name(row)}")
     for row in table[is_skipped].head(LISTED).to_dict("records"):
-        lines.append(f"{SKIPPED:>14}{'':{12 + 9 * has_baseline}}  {item_name(row)}: {on_one_line(row['reason'], 100)}")
+        lines.append(f"{SKIPPED:>14}{'':{22 + 9 * has_baseline}}  {item_name(row)}: {on_one_line(row['reason'], 100)}")
     unlisted = len(table) - (len(lines) - 1)
     return lines + [f"{'':14}  and {unlisted} more"] * bool(unlisted)

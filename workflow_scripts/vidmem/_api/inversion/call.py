@@ -25,14 +25,19 @@ from ..._base.machine.faults import naming_machine_faults
 from ..._base.store import save_json
 from ..._base.text import some
 from ..._compat.conversions import read_object
+from ..._compat.earlier_inversions import earlier_test_note
+from ..._compat.parameters import checkpoint_recipe
 from ..._config.audit import RECIPES, inversion_keys, sscd_weights
 from ..._detection.borrowing import borrowed
+from ..._extract.descriptors import PRESETS, layout_weights_of
 from ..._models.inversion.adapters import InvertibleModel
-from ..._models.inversion.engine import Describe, Inverter, Target
+from ..._models.inversion.engine import Inverter, Target
 from ..._models.inversion.inputs import load_describer, model_around
+from ..._models.inversion.replicas import Describe, ReplicaJudge
 from ..._models.modular.classic_form import classic_view
 from ..._models.signatures import call_of
-from ..._report.inverted_items import InvertedItem, inversion_table, item_name, score_text
+from ..._models.wrapping.named_function import call_function, split_name
+from ..._report.inverted_items import InvertedItem, inversion_table, item_name, sampler_lines, score_text
 from ..._video.frames import fit_frames
 from ..._weights.fetch import user_weights
 from ..._weights.pinned import origin_of, weights_hash
@@ -41,10 +46,21 @@ from ...errors import VidmemError
 from ..calls import has_gpu
 from ..python_objects import is_path
 from .items import read_items, side_of
-from .models import check_saved, count_parameters, digest_of_record, fetch_and_load, label_of, loaded_entry, saved_entry
+from .models import (
+    check_saved,
+    count_parameters,
+    digest_of_function,
+    digest_of_record,
+    fetch_and_load,
+    label_of,
+    label_of_loaded,
+    loaded_entry,
+    saved_entry,
+)
 from .options import Options
 from .result import InversionResult, save_result
 from .settings import Settings, settings_of
+from .store import Store
 
 SHOWN_FRAMES, SHOWN_SIDE = 3, 192
 """Frames of each video that the page shows, and their longest side in pixels."""
@@ -58,6 +74,7 @@ class Prepared:
         label: the model in words.
         pipeline: the caller's pipeline; None if a saved one is to be loaded.
         folder: the JSON files of the saved pipeline.
+        digest: for a pipeline that a named function has returned, the hash of its code and its weights.
     """
 
     label: str
@@ -65,6 +82,7 @@ class Prepared:
     settings: Settings
     pipeline: Any
     folder: Path | None
+    digest: str | None = None
 
     def cost(self, device: str) -> InversionCost | None:
         """The cost of one item on 'cpu' or 'cuda'; None if the model is loaded already, or its files do not tell."""
@@ -119,7 +137,8 @@ def invert(
 
     Args:
         items: images or videos, in any form that `scan` takes as training data. A .txt beside a file is its caption.
-        model: a saved diffusers pipeline, as a folder or a repository of the hub; or a loaded one, which stays as it is.
+        model: a saved diffusers pipeline, as a folder or a repository of the hub; or a loaded one, which stays as it is,
+            such as one of `wrap`; or 'FILE.py:FUNCTION' for a function that returns one.
         held_out: items of the same kind that the model never saw. Their scores are the baseline.
         adapter: a LoRA or another adapter of a saved model, or several.
         size, frames, fps: (height, width) in pixels, length and rate in Hz of what is inverted. By default the model's own.
@@ -167,11 +186,14 @@ def prepare(items: Any, model: Any, held_out: Any, options: Options, scratch: Pa
     sides = {
         name: side_of(value, scratch / name) | keys_of_side({"levels": options.levels}, name) for name, value in given.items()
     }
-    if not is_path(model):
-        model = classic_view(model)
+    named = split_name(model) if is_path(model) else None
+    if named or not is_path(model):
+        label = f"{Path(named[0]).stem}-{named[1]}" if named else ""
+        model = classic_view(call_function(Path(named[0]), named[1]) if named else model)
         entry = loaded_entry(model, options)
         settings = settings_of(sides, entry, None, "prompt" in signature(type(model).__call__).parameters, options)
-        return Prepared(type(model).__name__, options, settings, model, None)
+        digest = digest_of_function(Path(named[0]), named[1], model) if named else None
+        return Prepared(label or label_of_loaded(model), options, settings, model, None, digest)
     entry, folder = saved_entry(model, options)
     settings = settings_of(sides, entry, folder, "prompt" in (call_of(entry["pipeline"]) or {"prompt"}), options)
     check_saved(settings.inversion, folder, options.dtype)
@@ -190,19 +212,32 @@ def run(prepared: Prepared, folder: Path) -> InversionResult:
     inversion = settings.inversion | {"dtype": options.dtype or (cost.dtype if cost else "float32")}
     weights = weights_for(folder, sscd_weights(inversion["descriptor"]), options.weights)
     describe = load_describer(str(weights), inversion["descriptor"], torch.get_num_threads())
+    if prepared.digest:  # nobody else holds this pipeline
+        prepared.pipeline.to(device)
     lent: AbstractContextManager = nullcontext() if prepared.pipeline is None else borrowed(prepared.pipeline)
     with lent, torch.inference_mode(False), torch.enable_grad():
         if prepared.pipeline is None:
             model = fetch_and_load(inversion, Device(device), folder / "model.json")
             files = [hash_file(path) for path in (folder / "model.json", weights)]
-            identity = hash_text(files, inversion_keys(inversion), RECIPES["invert_images"])
-            digest = digest_of_record(folder / "model.json")
-        else:  # its weights may change between two calls
-            model, identity, digest = model_around(prepared.pipeline, inversion), "", None
-        inverter = Inverter(model, settings.plan, describe, options.seed, slots=1)
-        found = list(_inverted(inverter, settings, folder / "inversions" if identity else None, identity, options.progress))
-    about = _about(prepared.label, digest, settings, inverter, options.seed) | {"weights": origin_of(weights_hash(weights))}
-    return InversionResult.of_items(inversion_table(found), about, found, settings.notes)
+            digest: str | None = digest_of_record(folder / "model.json")
+        else:
+            model, digest = model_around(prepared.pipeline, inversion), prepared.digest
+            files = [digest or "", hash_file(weights)]
+        identity = hash_text(files, inversion_keys(inversion), checkpoint_recipe(RECIPES["invert_images"]))
+        # The weights of the caller's own pipeline may change between two calls, so nothing of it is kept.
+        store = Store(folder / "inversions", identity) if digest else Store(None, "")
+        items = (model.as_drawn(frames) for _, frames, reason in read_items(settings.corpus, settings.items) if not reason)
+        judge = ReplicaJudge(describe, items, layout_weights_of(PRESETS[inversion["descriptor"]], weights))
+        inverter = Inverter(model, settings.plan, describe, options.seed, slots=1, judge=judge)
+        sampler = store.sampler_of(inverter, _targets(inverter, settings))
+        notes = [*settings.notes, *[earlier_test_note(folder / "inversions")] * (inverter.plan != settings.plan)]
+        if options.progress:
+            for line in (*notes[len(settings.notes) :], *sampler_lines(sampler._asdict())):
+                print(line, file=sys.stderr)
+        found = list(_inverted(inverter, settings, store, options.progress))
+    about = _about(prepared.label, digest, settings, inverter, options.seed)
+    about |= {"weights": origin_of(weights_hash(weights)), "sampler": sampler.used}
+    return InversionResult.of_items(inversion_table(found, sampler.is_alike), about, found, notes, sampler._asdict())
 
 
 def weights_for(folder: Path, name: str, named: Path | str | None) -> Path:
@@ -217,9 +252,18 @@ def weights_for(folder: Path, name: str, named: Path | str | None) -> Path:
     return weights
 
 
-def _inverted(
-    inverter: Inverter, settings: Settings, kept: Path | None, identity: str, progress: bool
-) -> Iterator[InvertedItem]:
+def _target(inverter: Inverter, frames: np.ndarray, caption: str) -> Target:
+    """The pixels seed the optimization, so a score does not depend on the name of a file, nor on the order of the items."""
+    return Target(hash_frames(frames), frames, inverter.conditioning.prompt(caption))
+
+
+def _targets(inverter: Inverter, settings: Settings) -> Iterator[Target]:
+    for one, frames, reason in read_items(settings.corpus, settings.items):
+        if not reason:
+            yield _target(inverter, frames, one.item.caption)
+
+
+def _inverted(inverter: Inverter, settings: Settings, store: Store, progress: bool) -> Iterator[InvertedItem]:
     """Invert one item after the other. Each has its own checkpoint, so that further items do not repeat the work."""
     for number, (one, frames, reason) in enumerate(read_items(settings.corpus, settings.items), 1):
         item = InvertedItem(one.item.name, one.is_held_out, one.item.caption, reason, start_s=one.item.start_s)
@@ -230,7 +274,7 @@ def _inverted(
                 print(f"{place} is out of the autoencoder's reach, so expect no score. Try a larger size.", file=sys.stderr)
             tests = inverter.plan.steps // inverter.plan.weights.check_every
             with tqdm(total=tests, desc=place, unit="test", leave=False, disable=None if progress else True) as bar:
-                item = _invert_one(inverter, item, frames, kept, identity, bar)
+                item = _invert_one(inverter, item, frames, store, bar)
         if progress:
             (row,) = inversion_table([item]).to_dict("records")
             is_resumed = item.inversion is not None and item.inversion.seconds > time.monotonic() - began
@@ -238,15 +282,10 @@ def _inverted(
         yield item
 
 
-def _invert_one(
-    inverter: Inverter, listed: InvertedItem, frames: np.ndarray, kept: Path | None, identity: str, bar: tqdm
-) -> InvertedItem:
-    # The pixels seed the optimization, so a score does not depend on the name of a file, nor on the other items.
-    target = Target(hash_frames(frames), frames, inverter.conditioning.prompt(listed.caption))
-    name = hash_text(identity, target.image_id, target.caption, inverter.seed)[:20]
-    (found,) = inverter.run(
-        [target], kept and kept / f"{name}.checkpoint", 1, lambda *counts: bar.update(), identity, keep=True
-    )
+def _invert_one(inverter: Inverter, listed: InvertedItem, frames: np.ndarray, store: Store, bar: tqdm) -> InvertedItem:
+    target = _target(inverter, frames, listed.caption)
+    checkpoint = store.checkpoint(target, inverter.seed)
+    (found,) = inverter.run([target], checkpoint, 1, lambda *counts: bar.update(), store.identity, keep=True)
     shown = [_thumbnails(clip) for clip in (frames, *found.replays[:, 0])]
     lean = replace(found, mean=np.zeros(0), log_variance=np.zeros(0), replays=np.zeros(0), prompt={})  # memory must not grow
     return replace(listed, inversion=lean, shown=shown)
@@ -256,7 +295,7 @@ def _autoencoder_similarity(model: InvertibleModel, describe: Describe, frames: 
     """Similarity of an item to its own reconstruction, as a test measures it; NaN for a model of pixels."""
     if model.autoencoder is None:
         return math.nan
-    own, again = (np.asarray(describe(clip), np.float32) for clip in (frames, model.reconstruct(frames)))
+    own, again = (np.asarray(describe(clip), np.float32) for clip in (model.as_drawn(frames), model.reconstruct(frames)))
     return float((own * again).sum(1).min())
 
 
@@ -289,6 +328,8 @@ def _about(label: str, digest: str | None, settings: Settings, inverter: Inverte
         "max_steps": plan.steps,
         "samples": plan.acceptance.samples,
         "threshold": plan.acceptance.threshold,
+        "verify": plan.acceptance.verify,
+        "keep_sampler": plan.keep_sampler,
         "guidance_scales": list(plan.acceptance.scales),
         "sampler_steps": plan.sampler_steps,
         "plan": inversion["plan"],

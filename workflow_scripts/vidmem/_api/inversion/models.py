@@ -2,29 +2,31 @@
 
 from __future__ import annotations
 
+import hashlib
 from argparse import Namespace
 from collections.abc import Sequence
 from contextlib import suppress
-from inspect import signature
 from pathlib import Path
 from typing import Any
 
+import torch
+
+from ..._base.hashes import hash_file
 from ..._base.identity import hash_text
 from ..._base.machine.devices import Device
 from ..._base.store import save_json
 from ..._compat.conversions import read_object
 from ..._config.model_locations import hub_repository, parts_of
 from ..._config.schema import Config
+from ..._detection.borrowing import check_pipeline
 from ..._models.download import record_of_files
-from ..._models.generation.adapter import find_denoiser
-from ..._models.generation.limits import pixels_of_latent
 from ..._models.inversion.adapters import InvertibleModel
 from ..._models.inversion.inputs import load_model
-from ..._models.modular.classic_form import ClassicForm
-from ..._models.modular.defaults import built_defaults
+from ..._models.networks.precision import networks_of
 from ..._models.saved_configs import component_config
 from ..._models.saved_files import component_folder, components_of, parameter_counts, with_commits
-from ..._models.signatures import defaults_of
+from ..._models.wrapping.named_function import files_of
+from ..._models.wrapping.pipelines import WrappedPipeline
 from ..._workflow.estimate.inversion_cost import needs_float32
 from ..._workflow.preflight.model_sizes import (
     check_adapters,
@@ -34,7 +36,8 @@ from ..._workflow.preflight.model_sizes import (
     check_saved_size,
 )
 from ..._workflow.setup.folder_options import OF_MODEL
-from ..._workflow.setup.saved_model import completed_defaults, first_frame_of, model_entry, settings_of_model, usual_settings
+from ..._workflow.setup.loaded_model import loaded_settings
+from ..._workflow.setup.saved_model import first_frame_of, model_entry, settings_of_model
 from ...errors import VidmemError
 from .options import Options
 
@@ -52,24 +55,24 @@ def saved_entry(model: Path | str, options: Options) -> tuple[Config, Path]:
     given = dict.fromkeys(OF_MODEL) | {"adapter": [*map(str, options.adapters)], "sampler": options.sampler}
     entry = model_entry(Namespace(model=str(model), **given | options.model_keys()), Path.cwd())
     for keys in (entry, *entry.get("adapters", ())):
-        keys["path"] = str(Path(keys["path"]).resolve()) if Path(keys["path"]).exists() else keys["path"]
+        keys["path"] = str(_absolute(Path(keys["path"]))) if Path(keys["path"]).exists() else keys["path"]
     return {key: entry[key] for key in KEYS if key in entry} | options.model_keys(), settings_of_model(str(model))
+
+
+def _absolute(path: Path) -> Path:
+    """A file keeps its name. In the hub's cache it is a link to a blob, which has no ending and no configuration beside it."""
+    return path.resolve() if path.is_dir() else path.parent.resolve() / path.name
 
 
 def loaded_entry(pipeline: Any, options: Options) -> Config:
     """The same keys for a pipeline that the caller has loaded."""
     name, where = type(pipeline).__name__, "the argument model"
-    if not callable(pipeline) or not hasattr(pipeline, "components"):
-        raise VidmemError("a folder, a repository of the hub or a diffusers pipeline", name, where)
+    check_pipeline(pipeline, "a folder, a repository of the hub or a diffusers pipeline", where)
     if options.adapters or options.sampler or options.dtype or options.offload != "none":
         expected = "a saved model with adapter, sampler, dtype or offload"
         raise VidmemError(expected, "a loaded one", where, "set them on the pipeline")
-    call = signature(type(pipeline).__call__).parameters
-    defaults = {key: one.default for key, one in call.items() if one.default not in (None, one.empty)}
-    if isinstance(pipeline, ClassicForm):
-        defaults = completed_defaults(name, built_defaults(pipeline))
-    network, pixels = find_denoiser(pipeline).config, pixels_of_latent(pipeline)
-    entry = usual_settings(name, call, defaults_of(name) | defaults, pipeline.config, network, pixels) | options.model_keys()
+    call, entry = loaded_settings(pipeline)
+    entry |= options.model_keys()
     if not entry["size"]:
         raise VidmemError("a model that states the size of its samples", name, where, "add size=(height, width)")
     # Its class is loaded already, whoever wrote it.
@@ -79,9 +82,15 @@ def loaded_entry(pipeline: Any, options: Options) -> Config:
 
 def label_of(model: Path | str, adapters: Sequence[Path | str]) -> str:
     """A saved model in words. Trainers give each checkpoint's adapter the same file name, so its folder names it."""
-    paths = [Path(adapter).resolve() for adapter in adapters]
+    paths = [_absolute(Path(adapter)) for adapter in adapters]
     names = [path.parent.name if path.stem in USUAL_NAMES else path.stem for path in paths]
     return " with ".join([Path(model).resolve().name, *names])
+
+
+def label_of_loaded(pipeline: Any) -> str:
+    """A loaded model in words: its class, or that of the network that was wrapped."""
+    networks = pipeline.unet.networks if isinstance(pipeline, WrappedPipeline) else ()
+    return type(next(iter(networks), pipeline)).__name__
 
 
 def check_saved(inversion: Config, folder: Path, dtype: str | None) -> None:
@@ -130,6 +139,15 @@ def fetch_and_load(inversion: Config, device: Device, record: Path) -> Invertibl
     """Load the model of an inversion. `record` gets the revisions and the hashes of its files."""
     save_json(record, record_of_files(inversion["path"], inversion["revision"], parts_of(inversion), inversion["variant"]))
     return load_model(with_commits(inversion, record), device)
+
+
+def digest_of_function(file: Path, function: str, pipeline: Any) -> str:
+    """One hash of the code of a named function, and of the weights that it has loaded, from wherever."""
+    weights = hashlib.sha256()
+    for network in networks_of(pipeline).values():
+        for value in filter(torch.is_tensor, network.state_dict().values()):
+            weights.update(value.detach().cpu().contiguous().reshape(-1).view(torch.uint8).numpy())
+    return hash_text(sorted(map(hash_file, files_of(file))), function, weights.hexdigest())
 
 
 def digest_of_record(record: Path) -> str:

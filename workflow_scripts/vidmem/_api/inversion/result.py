@@ -15,6 +15,7 @@ import pandas as pd
 from ..._base.identity import hash_text
 from ..._base.store import save_csv, save_json, save_text
 from ..._compat.conversions import read_object
+from ..._compat.earlier_inversions import EARLIER_SETTINGS
 from ..._report.inverted_items import InvertedItem, answer_lines, item_lines, summary_of
 from ..._report.pages.inversion_page import inversion_page
 from ..results import records_of
@@ -39,10 +40,15 @@ class InversionResult:
 
     @classmethod
     def of_items(
-        cls, scores: pd.DataFrame, settings: dict[str, Any], items: Sequence[InvertedItem], notes: Sequence[str]
+        cls,
+        scores: pd.DataFrame,
+        settings: dict[str, Any],
+        items: Sequence[InvertedItem],
+        notes: Sequence[str],
+        sampler: dict[str, Any] | None = None,
     ) -> InversionResult:
-        """The result of a finished inversion."""
-        summary = summary_of(scores, settings, notes)
+        """The result of a finished inversion. `sampler` has the keys own, used and is_alike."""
+        summary = summary_of(scores, settings, notes, sampler)
         return cls(scores, summary, inversion_page(summary, scores, items))
 
     def record(self) -> dict[str, Any]:
@@ -65,7 +71,8 @@ def save_result(result: InversionResult, folder: Path) -> InversionResult:
     """
     earlier = read_object(folder / "invmm.json").get("settings")
     settings = json.loads(json.dumps(result.summary["settings"]))
-    if earlier and earlier != {key: settings.get(key) for key in earlier}:  # an earlier release stated fewer settings
+    stated = EARLIER_SETTINGS | (earlier or {})  # an earlier release stated fewer settings
+    if earlier and stated != {key: settings.get(key) for key in stated}:
         aside = folder / f"earlier-{hash_text(earlier)[:8]}"
         aside.mkdir(exist_ok=True)
         for file in folder.glob("invmm.*"):

@@ -13,6 +13,7 @@ from dataclasses import replace
 from functools import cached_property
 from typing import Any, TypeVar
 
+import cv2
 import numpy as np
 import torch
 
@@ -32,6 +33,8 @@ from .observation import STEPS, experts_at, observe
 Result = TypeVar("Result")
 TRIAL_PROMPT = "a prompt of some words"
 """It shows which arguments of the denoiser depend on the prompt, and whether their length does."""
+BY_SCHEDULER = {"eta": 0.0, "own_sampler": False}
+"""Arguments of a call by which its scheduler draws the samples, and without the noise that DDIM may add."""
 
 
 class CalledModel:
@@ -46,6 +49,7 @@ class CalledModel:
         size: (height, width) of a sample in pixels; frames: its frames, 1 for an image; video: whether it has several.
         given_frames: how many of these frames the pipeline is given; 0 if it starts from noise alone.
         prompted: whether the pipeline takes a prompt.
+        trial_prompts: prompts by which the pipeline is tried. The first is empty, unless the model takes only classes.
         mixes_prompts: whether different prompts can share a batch. They cannot if their embeddings differ in length.
         uses_tiling: whether the autoencoder works in tiles, because it has run out of memory with a single sample.
 
@@ -60,9 +64,11 @@ class CalledModel:
         self.size, self.frames, self.video = (spec.size[0], spec.size[1]), spec.frames, spec.frames > 1
         self.given_frames = spec.given_frames or int(bool(spec.first_frame))
         self.uses_tiling, self._guidance = False, 1.0
+        self.trial_prompts = list(getattr(self.pipeline, "trial_prompts", ()) or ("", TRIAL_PROMPT))
         try:
             with self.guided(1.0, STEPS) as unguided:
-                self.observed = observe(self.pipeline, lambda: unguided.arguments([self.request("", None)]), self.device)
+                trial = [self.request(self.trial_prompts[0], None)]
+                self.observed = observe(self.pipeline, lambda: unguided.arguments(trial), self.device)
             self._embed_guidance()
             self.mixes_prompts = self._mixes_prompts()
         except UnservedModel:
@@ -81,6 +87,24 @@ class CalledModel:
     def dtype(self) -> torch.dtype:
         """Number format of the network's weights."""
         return main_dtype(self.network)
+
+    @property
+    def is_grey(self) -> bool:
+        """Whether its samples have one channel. They are still handed out with three equal ones."""
+        if self.autoencoder is None:
+            return self.shape[0] == 1
+        return getattr(getattr(self.autoencoder, "config", None), "in_channels", None) == 1
+
+    def as_drawn(self, frames: np.ndarray) -> np.ndarray:
+        """Frames uint8 [T, H, W, 3] in the colours that the model can draw."""
+        if not self.is_grey:
+            return frames
+        greys = np.stack([cv2.cvtColor(np.ascontiguousarray(frame), cv2.COLOR_RGB2GRAY) for frame in frames])
+        return greys[..., None].repeat(3, axis=-1)
+
+    def silence(self, scales: Sequence[float]) -> Text:
+        """The conditioning of the empty prompt, [1, ...], if one of some guidance scales needs it. A model may have none."""
+        return self.embed([""]) if set(scales) != {1.0} else {}
 
     def embed(self, prompts: Sequence[str], first_frames: Sequence[np.ndarray] | np.ndarray | None = None) -> Text:
         """The conditioning of some samples, as the pipeline prepares it.
@@ -170,11 +194,11 @@ class CalledModel:
         return Request("called", prompt, sample, first_frame=frames if self.adapter.spec.given_frames else frames[0])
 
     @contextmanager
-    def guided(self, guidance: float, steps: int) -> Iterator[PipelineAdapter]:
-        """The adapter with another guidance scale and number of steps, and without the noise that DDIM may add."""
+    def guided(self, guidance: float, steps: int, as_it_is: bool = False) -> Iterator[PipelineAdapter]:
+        """The adapter with another guidance scale and number of steps. Unless `as_it_is`, its call gets BY_SCHEDULER."""
         adapter, spec = copy.copy(self.adapter), self.adapter.spec
         negative = spec.negative_prompt if guidance > 1 else None
-        arguments = spec.arguments | ({"eta": 0.0} if "eta" in adapter.accepted else {})
+        arguments = spec.arguments | {name: BY_SCHEDULER[name] for name in adapter.accepted & {*BY_SCHEDULER} if not as_it_is}
         adapter.spec = replace(spec, guidance=guidance, steps=steps, negative_prompt=negative, arguments=arguments)
         guiders = {part: getattr(part, "guidance_scale", None) for part in guiders_of(self.pipeline).values()}
         set_guiders(self.pipeline, guidance)
@@ -194,11 +218,11 @@ class CalledModel:
         Classifier-free guidance is left out. It adds a branch to the first call, or a second call, and changes no argument.
         """
         self._guidance = self.adapter.spec.guidance
-        if self._guidance != 1 and len(self._first_call("").latents) != 1:
+        if self._guidance != 1 and len(self._first_call(self.trial_prompts[0]).latents) != 1:
             self._guidance = 1.0
 
     def _mixes_prompts(self) -> bool:
-        texts = [self._text_of(prompt, None) for prompt in (("", TRIAL_PROMPT) if self.prompted else ("",))]
+        texts = [self._text_of(prompt, None) for prompt in (self.trial_prompts if self.prompted else [""])]
         return all(value.shape == texts[-1][name].shape for name, value in texts[0].items())
 
     def _text_of(self, prompt: str, first_frames: np.ndarray | None) -> Text:
@@ -210,12 +234,13 @@ class CalledModel:
         return text
 
     def _pixels(self, frames: np.ndarray) -> torch.Tensor:
-        """Frames as [T, 3, H, W] in -1..1, in the number format of the network that takes them."""
+        """Frames as [T, C, H, W] in -1..1, in the number format of the network that takes them."""
         expected = (self.frames, *self.size, 3)
         if frames.shape != expected or frames.dtype != np.uint8:
             raise VidmemError(f"a target uint8 {expected}", f"{frames.dtype} {frames.shape}", f"{type(self).__name__}.encode")
         dtype = self.dtype if self.autoencoder is None else main_dtype(self.autoencoder)
-        return torch.from_numpy(np.array(frames)).permute(0, 3, 1, 2).to(self.device, dtype) / 127.5 - 1
+        channels = self.as_drawn(frames)[..., : 1 if self.is_grey else 3]
+        return torch.from_numpy(np.array(channels)).permute(0, 3, 1, 2).to(self.device, dtype) / 127.5 - 1
 
     @torch.no_grad()
     def _codes(self, frames: np.ndarray) -> torch.Tensor:
@@ -247,7 +272,8 @@ def _has_own_arguments(call: DecoderCall) -> bool:
 
 
 def _as_bytes(pixels: torch.Tensor) -> np.ndarray:
-    """Pixels [N, T, 3, H, W] in -1..1 as uint8 [N, T, H, W, 3]."""
+    """Pixels [N, T, C, H, W] in -1..1 as uint8 [N, T, H, W, 3]."""
+    pixels = pixels.repeat(1, 1, 3, 1, 1) if pixels.shape[2] == 1 else pixels
     return ((pixels.float().clamp(-1, 1) + 1) * 127.5).round().to(torch.uint8).permute(0, 1, 3, 4, 2).cpu().numpy()
 
 

@@ -34,6 +34,7 @@ def as_frames(output: BaseOutput) -> np.ndarray:
         clips = [_array(image)[None] for image in output.images]
     else:
         raise VidmemError("an output with frames or images", type(output).__name__, WHERE)
+    clips = [_in_three_channels(clip) for clip in clips]
     shapes = sorted({clip.shape for clip in clips})
     if len(shapes) != 1 or len(shapes[0]) != 4 or shapes[0][3] != 3:
         raise VidmemError("clips [frames, height, width, 3] of one shape", shapes, WHERE, LATENTS)
@@ -42,6 +43,11 @@ def as_frames(output: BaseOutput) -> np.ndarray:
     if finite.size and (finite.min() < -0.01 or finite.max() > 1.01):
         raise VidmemError("values in 0..1", f"{finite.min():.4g} to {finite.max():.4g}", WHERE, LATENTS)
     return frames
+
+
+def _in_three_channels(clip: np.ndarray) -> np.ndarray:
+    """A grey clip [T, H, W, 1] as one of colours; any other as it is."""
+    return clip.repeat(3, axis=-1) if clip.ndim == 4 and clip.shape[-1] == 1 else clip
 
 
 def _clips(videos: np.ndarray | torch.Tensor | list) -> list[np.ndarray]:
@@ -54,6 +60,8 @@ def _array(pictures: np.ndarray | torch.Tensor | Image.Image | list | tuple) -> 
     """Turn an array, a tensor, an image or a list of them into float32; uint8 is scaled to 0..1."""
     if isinstance(pictures, (list, tuple)):
         return np.stack([_array(picture) for picture in pictures])
+    if getattr(pictures, "mode", None) == "L":
+        pictures = pictures.convert("RGB")
     values = pictures.float().cpu().numpy() if isinstance(pictures, torch.Tensor) else np.asarray(pictures)
     return values.astype(np.float32) / 255 if values.dtype == np.uint8 else values.astype(np.float32)
 

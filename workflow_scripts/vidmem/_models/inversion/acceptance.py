@@ -12,8 +12,11 @@ from dataclasses import dataclass
 
 import numpy as np
 
+COPY, SIMILARITY = "copy", "similarity"
 Similarity = Callable[[np.ndarray, np.ndarray, np.ndarray], np.ndarray]
 """Function of three index arrays (image [n], noise [n], scale [n]) to the similarities float [n] of samples to targets."""
+AreCopies = Callable[[np.ndarray, np.ndarray, np.ndarray], np.ndarray]
+"""Function of the same indices to bool [n]: whether the samples that were just drawn are copies of their targets."""
 
 
 @dataclass(frozen=True)
@@ -24,11 +27,18 @@ class AcceptanceRule:
         samples: number of fresh noises (m).
         threshold: similarity that the sample from every noise must reach (beta).
         scales: guidance scales, one of which must pass; (1.0,) for models without guidance.
+        verify: whether each sample must also be a copy of the target, and no look-alike. The paper asks only for similarity.
     """
 
     samples: int = 8
     threshold: float = 0.5
     scales: tuple[float, ...] = (1.0,)
+    verify: bool = False
+
+    @property
+    def test(self) -> str:
+        """The kind of test, as results name it."""
+        return COPY if self.verify else SIMILARITY
 
 
 @dataclass(frozen=True)
@@ -62,7 +72,9 @@ def stages(samples: int) -> list[range]:
     return [range(first, last) for first, last in zip(edges, edges[1:], strict=False)]
 
 
-def accept(similarity: Similarity, images: int, rule: AcceptanceRule, staged: bool = True) -> Acceptance:
+def accept(
+    similarity: Similarity, images: int, rule: AcceptanceRule, staged: bool = True, are_copies: AreCopies | None = None
+) -> Acceptance:
     """Test images that are optimised together.
 
     Args:
@@ -70,19 +82,25 @@ def accept(similarity: Similarity, images: int, rule: AcceptanceRule, staged: bo
         images: number of images.
         rule: when an image passes.
         staged: False samples every noise at every scale, for comparison; the verdict does not change.
+        are_copies: is asked after `similarity` if the rule verifies.
     """
     scales = len(rule.scales)
     lowest, first = np.full((images, scales), np.inf), np.full((images, scales), -1.0)
     calls, cost = np.zeros(images, np.int64), np.where(np.array(rule.scales) == 1, 1, 2)
+    holds = np.ones((images, scales), bool)
     for stage in stages(rule.samples) if staged else [range(rule.samples)]:
-        alive = np.argwhere(lowest >= rule.threshold) if staged else np.argwhere(np.ones((images, scales), bool))
+        alive = np.argwhere(holds)
         if not len(alive):
             break
         image, scale = np.repeat(alive, len(stage), axis=0).T
         noise = np.tile(np.fromiter(stage, np.int64), len(alive))
         found = np.nan_to_num(similarity(image, noise, scale), nan=-1.0)
         np.minimum.at(lowest, (image, scale), found)
+        holds &= lowest >= rule.threshold
+        if rule.verify and are_copies:
+            np.logical_and.at(holds, (image, scale), are_copies(image, noise, scale))
         first[image[noise == 0], scale[noise == 0]] = found[noise == 0]
         np.add.at(calls, image, cost[scale])
-    best = lowest.max(1)
-    return Acceptance(best >= rule.threshold, best, first.max(1), lowest.argmax(1), calls)
+    passed = holds.any(1)
+    best = np.where(holds | ~passed[:, None], lowest, -np.inf)
+    return Acceptance(passed, best.max(1), first.max(1), best.argmax(1), calls)

@@ -30,6 +30,8 @@ from .even_ddim import EvenDDIMScheduler
 DETERMINISTIC = {"timestep_spacing": "trailing", "clip_sample": False, "thresholding": False, "set_alpha_to_one": True,
                  "stochastic_sampling": False}  # fmt: skip
 """Settings of a sampler for the acceptance test. It starts at pure noise, and ends at the unclipped sample."""
+CLIPPING = ("clip_sample", "clip_sample_range", "thresholding", "dynamic_thresholding_ratio", "sample_max_value")
+"""Settings by which a scheduler limits the sample that it predicts at each step."""
 BATCH_PIXELS = 2**23
 """Most pixels of the samples that go through a pipeline together without gradients: eight images of 1024 x 1024."""
 
@@ -60,22 +62,45 @@ class InvertibleModel(CalledModel):
         self.tokenizer: Any = getattr(pipeline, "tokenizer", None)
         self.encoder: Any = getattr(pipeline, "text_encoder", None)
 
-    def other_scheduler(self, kind: type[diffusers.SchedulerMixin]) -> diffusers.SchedulerMixin:
+    @property
+    def clipping(self) -> dict[str, Any]:
+        """The settings CLIPPING of the pipeline's scheduler; empty if it neither clips nor thresholds."""
+        scheduler = self.pipeline.scheduler
+        taken = signature(type(scheduler).__init__).parameters  # its configuration may have keys of another class, too
+        settings = {key: scheduler.config[key] for key in CLIPPING if key in taken}
+        return settings if settings.get("clip_sample") or settings.get("thresholding") else {}
+
+    @property
+    def eta(self) -> float:
+        """How much noise the pipeline's call lets its DDIM add, 0 to 1. A test sets that to 0."""
+        parameter = signature(type(self.pipeline).__call__).parameters.get("eta")
+        if parameter is None or "eta" not in signature(self.pipeline.scheduler.step).parameters:
+            return 0.0
+        return float(self.adapter.spec.arguments.get("eta", parameter.default) or 0)
+
+    @property
+    def has_users_sampler(self) -> bool:
+        """Whether the model was wrapped with a sampler of its user."""
+        return "own_sampler" in self.adapter.accepted and self.pipeline.sampler is not None
+
+    def other_scheduler(self, kind: type[diffusers.SchedulerMixin], keep_clipping: bool = False) -> diffusers.SchedulerMixin:
         """A scheduler of some class for this model, with the settings DETERMINISTIC. Errors: see loading.other_scheduler."""
-        options = {key: value for key, value in DETERMINISTIC.items() if key in signature(kind.__init__).parameters}
+        wanted = DETERMINISTIC | (self.clipping if keep_clipping else {})
+        options = {key: value for key, value in wanted.items() if key in signature(kind.__init__).parameters}
         return other_scheduler(self.pipeline.scheduler, kind, **options)
 
-    def scheduler(self, name: str, steps: int) -> diffusers.SchedulerMixin:
+    def scheduler(self, name: str, steps: int, keep_clipping: bool = False) -> diffusers.SchedulerMixin:
         """New sampler, built from the configuration of the pipeline's scheduler, with its time steps set.
 
         Args:
             name: scheduler class of diffusers; 'DDIMScheduler' and 'FlowMatchEulerDiscreteScheduler' are deterministic.
             steps: number of network evaluations.
+            keep_clipping: whether it clips and thresholds as the pipeline's scheduler does, if its class can.
         """
         kind = EvenDDIMScheduler if name == "DDIMScheduler" else getattr(diffusers, name, None)
         if kind is None or not hasattr(kind, "from_config"):
             raise VidmemError("a scheduler class of diffusers", name, "inversion.sampler")
-        sampler = self.other_scheduler(kind)
+        sampler = self.other_scheduler(kind, keep_clipping)
         shift = {"mu": self.observed.mu} if sampler.config.get("use_dynamic_shifting") else {}
         sampler.set_timesteps(steps, device=self.device, **shift)
         return sampler

@@ -39,7 +39,7 @@ def gradient_profile(model: InvertibleModel, sampler: str, sampler_steps: int, m
         Root mean square of the norm of the gradient in BINS equal shares of the times, float32 [BINS], mean 1.
     """
     stream = torch.Generator(model.device).manual_seed(seed_of("gradient profile"))
-    silence = model.embed([""])
+    silence = model.embed(model.trial_prompts[:1])
     starts = torch.randn((PROBED, *model.shape), generator=stream, device=model.device)
     told = _repeated(silence, PROBED)
     frames = sample(model, starts, told, silence, torch.ones(PROBED), sampler, sampler_steps, [stream] * PROBED)

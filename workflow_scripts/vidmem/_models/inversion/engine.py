@@ -23,23 +23,21 @@ from ..._base.logs import LOGGER
 from ..._base.machine.torch_precision import full_precision
 from ..._base.seeding import seed_of
 from ..._base.store import write_atomic
-from ..._compat.parameters import without_added
+from ..._compat.parameters import without_added, without_own_test
 from ...errors import VidmemError
 from ..loading import frozen
 from ..networks.offloaded_gradients import one_network_at_a_time
 from ..networks.precision import networks_of
-from .acceptance import Similarity, accept
+from .acceptance import SIMILARITY, AreCopies, Similarity, accept
 from .adapters import InvertibleModel
 from .conditioning import Conditioning
 from .draws import Draws, gradient_profile
 from .gradients import Gradients
 from .objective import divergence, prediction_error
-from .plans import OWN_SAMPLER, InversionPlan
+from .plans import OWN_SAMPLER, InversionPlan, with_papers_test
+from .replicas import Describe, Likeness, ReplicaJudge
 from .sampling import dry_step, sample
 from .schedule import AdaptiveWeights
-
-Describe = Callable[[np.ndarray], np.ndarray]
-"""Function from frames uint8 [M, H, W, 3] to descriptors float [M, d], unit norm."""
 
 Report = Callable[[int, int, int], None]
 """Function that is told the numbers of images done, replicated and censored (not replicated)."""
@@ -84,6 +82,8 @@ class Inversion:
         prompt: tensors optimised with the noise, by name: none, 'words' (logits of a soft prompt) or free embeddings.
         scale: guidance scale of the test in which the noise was found, or of the latest test.
         replays: uint8 [2, plan.replays, T, H, W, 3], samples from the found noise, and from the prior with the same prompt.
+        verified: whether the verifier confirms at least half of the samples that passed. None if none did, or none was asked.
+        test: see AcceptanceRule.
     """
 
     image_id: str
@@ -100,6 +100,8 @@ class Inversion:
     replays: np.ndarray = field(repr=False)
     prompt: dict[str, np.ndarray] = field(repr=False)
     scale: float = 1.0
+    verified: bool | None = None
+    test: str = SIMILARITY
 
     @property
     def best_similarity(self) -> float:
@@ -121,6 +123,7 @@ class _Slot:
     best: State = field(default_factory=dict)  # optimised tensors at that check
     diverged: bool = False
     scale: int = 0  # index of the guidance scale at that check; without one, at the latest check
+    verified: bool | None = None  # see Inversion
 
 
 class Inverter:
@@ -133,13 +136,23 @@ class Inverter:
         seed: seed of every random stream.
         slots: number of images in one network batch, which then holds slots * plan.batch samples. It is 1 for a model that
             does not mix prompts.
+        judge: tells copies from look-alikes; None for one that knows no other items.
 
     Raises:
         VidmemError: the plan does not fit the model, or soft prompts need more memory than the plan allows.
     """
 
-    def __init__(self, model: InvertibleModel, plan: InversionPlan, describe: Describe, seed: int, slots: int = 4):
+    def __init__(
+        self,
+        model: InvertibleModel,
+        plan: InversionPlan,
+        describe: Describe,
+        seed: int,
+        slots: int = 4,
+        judge: ReplicaJudge | None = None,
+    ):
         slots = slots if model.mixes_prompts else 1
+        self.judge = judge or ReplicaJudge(describe)
         self.model, self.plan, self.describe, self.seed, self.slots = model, plan, describe, seed, slots
         if model.dtype != torch.float32 and getattr(model.path, "prediction", "") == "epsilon":
             hint = "an epsilon rounded to half precision adds up to 0.07 to the error; its progress threshold is 0.001"
@@ -164,7 +177,7 @@ class Inverter:
         if plan.times not in ("uniform", "weighted"):
             raise VidmemError("uniform or weighted", plan.times, "inversion.times")
         with frozen(model.pipeline):
-            self.silence = model.embed([""])
+            self.silence = model.silence(plan.acceptance.scales)
         self.gradients = Gradients(model, slots * plan.batch)
         self.profile: torch.Tensor | None = None
 
@@ -185,7 +198,7 @@ class Inverter:
             every: number of checks between two writes of the checkpoint.
             report: function that is called after every check.
             identity: text that identifies model and descriptor. A checkpoint of another identity, other targets or another plan
-                is not used, and the inversion starts anew.
+                is not used, and the inversion starts anew. One of 0.7.0 or earlier goes on under its test: see `adopt_test`.
             keep: whether the checkpoint is kept at the end, with all results; otherwise it is removed.
 
         Returns:
@@ -197,10 +210,10 @@ class Inverter:
         self.results: dict[int, Inversion] = {}
         self.active: list[_Slot] = []
         self.clean = [self.model.encode(target.frames) for target in targets]
-        self.wanted = [np.asarray(self.describe(target.frames), np.float32) for target in targets]
+        self.wanted = [np.asarray(self.describe(self.model.as_drawn(target.frames)), np.float32) for target in targets]
         self.state: State = {}
-        words = asdict(self.plan)
-        self.identity, self.earlier = (hash_text(identity, self._identity(plan)) for plan in (words, without_added(words)))
+        self.adopt_test(targets, checkpoint, identity)
+        self.identity, self.earlier = self._identities(self.plan, targets, identity)
         if checkpoint is not None and checkpoint.exists():
             self._load(checkpoint)
         pipeline = self.model.pipeline
@@ -215,6 +228,20 @@ class Inverter:
         elif checkpoint is not None:
             checkpoint.unlink(missing_ok=True)
         return [self.results[place] for place in range(len(targets))]
+
+    def adopt_test(self, targets: Sequence[Target], checkpoint: Path | None, identity: str) -> bool:
+        """Go over to the paper's test if a checkpoint of `run` has it, as all have up to 0.7.0. Returns whether it did.
+
+        The plan then stays so, because scores under two tests do not compare.
+        """
+        former = with_papers_test(self.plan)
+        if former == self.plan or checkpoint is None or not checkpoint.exists():
+            return False
+        stored = torch.load(checkpoint, weights_only=True, map_location="cpu", mmap=True)["identity"]
+        if stored not in self._identities(former, targets, identity):
+            return False
+        self.plan = former
+        return True
 
     def _work(self, checkpoint: Path | None, every: int, report: Report | None) -> None:
         periods = 0
@@ -328,7 +355,9 @@ class Inverter:
         told = self.conditioning.told(state, streams, 1)  # an image's noises share one soft prompt, as in the official code
         parts = torch.stack(divergence(state["mean"], state["log_variance"])).tolist()
         finite = torch.isfinite(starts.flatten(1)).all(1).tolist()
-        outcome = accept(self._compare(slots, starts, told), len(slots), plan.acceptance)
+        likeness = np.zeros((len(slots), plan.acceptance.samples, len(plan.acceptance.scales)), int)
+        similarity, are_copies = self._compare(slots, starts, told, likeness)
+        outcome = accept(similarity, len(slots), plan.acceptance, are_copies=are_copies)
         for place, slot in enumerate(slots):
             slot.trace.append(float(outcome.first[place]))
             slot.calls += int(outcome.calls[place] * self.sampler_calls)
@@ -338,12 +367,19 @@ class Inverter:
                 slot.found, slot.score = slot.checks if slot.found < 0 else slot.found, score
                 slot.best = {name: state[name][place].cpu() for name in self.optimised}
                 slot.scale = int(outcome.scale[place])
+                slot.verified = bool((likeness[place, :, slot.scale] == Likeness.VERIFIED_COPY).mean() >= 0.5)
             elif not slot.best:
                 slot.scale = int(outcome.scale[place])
 
-    def _compare(self, slots: list[_Slot], starts: torch.Tensor, told: State) -> Similarity:
-        """Function that draws samples and compares them with their targets, for the acceptance test."""
-        plan, scales = self.plan, np.array(self.plan.acceptance.scales)
+    def _compare(
+        self, slots: list[_Slot], starts: torch.Tensor, told: State, likeness: np.ndarray
+    ) -> tuple[Similarity, AreCopies]:
+        """Functions that draw samples and compare them with their targets, for the acceptance test.
+
+        Args:
+            likeness: int [images, noises, scales]. It gets the Likeness of each sample that reaches the threshold.
+        """
+        plan, scales = self.plan if slots[0].checks else self.plan.at_prior, np.array(self.plan.acceptance.scales)
         prompts = [self.conditioning.prompt(self.targets[slot.target].caption) for slot in slots]
         requests = [self.model.request(prompt, self._given(slot.target)) for prompt, slot in zip(prompts, slots, strict=True)]
 
@@ -362,17 +398,22 @@ class Inverter:
                 plan.sampler_steps,
                 streams,
                 [requests[place] for place in image],
+                plan.keep_sampler,
             )
             found = np.asarray(self.describe(frames.reshape(-1, *frames.shape[2:])), np.float32)
             wanted = np.stack([self.wanted[slots[i].target] for i in image])
             # Each frame is compared with the target's frame at its place; the least similar frame counts for the clip.
-            return (found.reshape(wanted.shape) * wanted).sum(-1).min(1)
+            similarities = (found.reshape(wanted.shape) * wanted).sum(-1).min(1)
+            for row in np.flatnonzero(similarities >= plan.acceptance.threshold):
+                target = self.model.as_drawn(self.targets[slots[image[row]].target].frames)
+                likeness[image[row], noise[row], scale[row]] = self.judge.likeness(frames[row], target)
+            return similarities
 
         def similarity(image: np.ndarray, noise: np.ndarray, scale: np.ndarray) -> np.ndarray:
             cuts = range(0, len(image), plan.sample_batch)
             return np.concatenate([part(*(of[cut : cut + plan.sample_batch] for of in (image, noise, scale))) for cut in cuts])
 
-        return similarity
+        return similarity, lambda image, noise, scale: likeness[image, noise, scale] > Likeness.LOOK_ALIKE
 
     def _close(self) -> None:
         """Turn finished images into results, and keep the other images active."""
@@ -403,20 +444,26 @@ class Inverter:
             parts = [float(part) for part in divergence(found["mean"][None], found["log_variance"][None])]
         scale, stream = self.plan.acceptance.scales[slot.scale], self._stream(slot, "replay")
         caption = self.targets[slot.target].caption
-        replays = replay(self.model, found, self.plan, self.plan.replays, stream, caption, scale, self._given(slot.target))
+        plan = self.plan if slot.checks else self.plan.at_prior
+        replays = replay(self.model, found, plan, plan.replays, stream, caption, scale, self._given(slot.target))
         arrays = {name: value.numpy() for name, value in found.items()}
         return Inversion(
             self.targets[slot.target].image_id, status, slot.score, parts[0], parts[1], slot.trace,
             slot.checks * self.plan.weights.check_every, slot.calls, slot.seconds, arrays.pop("mean"),
-            arrays.pop("log_variance"), replays, arrays, scale,
+            arrays.pop("log_variance"), replays, arrays, scale, slot.verified, self.plan.acceptance.test,
         )  # fmt: skip
 
     # Checkpoints are written right after a check, when no random stream has a state that would have to be saved.
 
-    def _identity(self, plan: dict) -> str:
-        """Digest of a plan, given by its fields, and of all else in this inversion that decides the result."""
-        images = [(target.image_id, hash_frames(target.frames), target.caption) for target in self.targets]
-        return hash_text(json.dumps(plan), self.seed, str(self.model.device), images)
+    def _identities(self, plan: InversionPlan, targets: Sequence[Target], identity: str) -> tuple[str, str]:
+        """Digests of all that decides the result, as it is stated today, and as c2f3d33 stated it."""
+        images = [(target.image_id, hash_frames(target.frames), target.caption) for target in targets]
+
+        def digest(fields: dict) -> str:
+            return hash_text(identity, hash_text(json.dumps(fields), self.seed, str(self.model.device), images))
+
+        today = without_own_test(asdict(plan))
+        return digest(today), digest(without_added(today))
 
     def _save(self, path: Path) -> None:
         slots = [vars(slot) for slot in self.active]
@@ -480,7 +527,8 @@ def replay(
     told = {name: value.expand(2 * count, *value.shape[1:]) for name, value in conditioning.told(state, [stream], 1).items()}
     scales, streams = torch.full((2 * count,), scale), [stream] * (2 * count)
     requests = [model.request(conditioning.prompt(caption), first_frames)] * (2 * count)
-    frames = sample(model, starts, told, model.embed([""]), scales, plan.sampler, plan.sampler_steps, streams, requests)
+    how = plan.sampler, plan.sampler_steps, streams, requests, plan.keep_sampler
+    frames = sample(model, starts, told, model.silence([scale]), scales, *how)
     return frames.reshape(2, count, *frames.shape[1:])
 
 

@@ -1,6 +1,8 @@
-"""The deterministic sampler of the acceptance test: DDIM on the grid of the official InvMM code, for every number of steps."""
+"""The deterministic samplers of the acceptance test: DDIM that clips as DDPM does, and DDIM on the official code's grid."""
 
 from __future__ import annotations
+
+from typing import Any
 
 import torch
 from diffusers import DDIMScheduler
@@ -19,6 +21,15 @@ def even_times(steps: int, trained: int) -> list[int]:
     """
     grid = torch.linspace(-1, trained - 1, steps=steps + 1)  # float32, as there: its rounding decides some whole parts
     return list(reversed(grid.int().tolist()[1:]))
+
+
+class ClippingDDIMScheduler(DDIMScheduler):
+    """DDIM that derives the noise from the clipped sample, as DDPM does. diffusers keeps the noise of the unclipped one."""
+
+    def step(self, model_output: torch.Tensor, timestep: int, sample: torch.Tensor, *given: Any, **named: Any) -> Any:
+        """Make one step without noise."""
+        return_dict = named.get("return_dict", True)
+        return super().step(model_output, timestep, sample, use_clipped_model_output=True, return_dict=return_dict)
 
 
 class EvenDDIMScheduler(DDIMScheduler):
@@ -54,5 +65,16 @@ class EvenDDIMScheduler(DDIMScheduler):
             noise = (signal**0.5) * model_output + (noise_share**0.5) * sample
         else:
             raise ValueError(f"prediction type {self.config.prediction_type}")
+        if self.config.thresholding or self.config.clip_sample:
+            clean = self._clipped(clean)
+            noise = (sample - signal**0.5 * clean) / noise_share**0.5
         latents = ahead**0.5 * clean + (1 - ahead) ** 0.5 * noise
         return DDIMSchedulerOutput(prev_sample=latents, pred_original_sample=clean)
+
+    def _clipped(self, clean: torch.Tensor) -> torch.Tensor:
+        """Clip samples [N, ...], or threshold each at a quantile of its own (Saharia et al. 2205.11487)."""
+        if not self.config.thresholding:
+            return clean.clamp(-self.config.clip_sample_range, self.config.clip_sample_range)
+        limit = clean.flatten(1).abs().quantile(self.config.dynamic_thresholding_ratio, dim=1)
+        limit = limit.clamp(1, self.config.sample_max_value).reshape(-1, *[1] * (clean.ndim - 1))
+        return clean.clamp(-limit, limit) / limit

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from functools import partial
+from pathlib import Path
 
 import numpy as np
 import pandas as pd
@@ -17,7 +18,7 @@ from ..._base.machine.devices import Device, torch_device
 from ..._base.machine.number_formats import check_precision
 from ..._base.store import stacked
 from ..._datasets.clip_frames import Frames, sets_of
-from ..._extract.descriptors import PRESETS, describe_frames, load_encoder
+from ..._extract.descriptors import PRESETS, describe_frames, layout_weights_of, load_encoder
 from ...errors import VidmemError
 from ..generation.limits import check_request
 from ..generation_spec import GenerationSpec
@@ -28,9 +29,11 @@ from .engine import Target
 from .groups import Groups
 from .outcome import choose_targets
 from .plans import InversionPlan
+from .replicas import MAX_OTHERS, Describe, ReplicaJudge
 
 LOADED = (
-    "pipeline", "path", "revision", "variant", "dtype", "trust_remote_code", "components", "adapters", "words", "weights"
+    "pipeline", "path", "revision", "variant", "dtype", "trust_remote_code", "components", "adapters", "words", "weights",
+    "function",
 )  # fmt: skip
 """Keys of a model that decide which weights are asked, and in which number format."""
 _ALSO = ("dtypes", "quantization", "offload", "device_map", "scheduler")
@@ -121,6 +124,16 @@ def load_describer(weights: str, preset: str, threads: int) -> Callable[[np.ndar
     return lambda frames: np.concatenate(list(describe_frames(np.asarray(frames), encode, PRESETS[preset])))
 
 
+def load_judge(
+    pictures: Frames, model: InvertibleModel, inversion: dict, seed: int, describe: Describe, weights: str
+) -> ReplicaJudge:
+    """The judge of an inversion. It knows the same targets in every shard, so that no score depends on the sharding."""
+    each = min(inversion["images_each"] or MAX_OTHERS, MAX_OTHERS)
+    _, targets = load_targets(pictures, inversion | {"images_each": each}, seed)
+    items = (model.as_drawn(target.frames) for target in targets)
+    return ReplicaJudge(describe, items, layout_weights_of(PRESETS[inversion["descriptor"]], Path(weights)))
+
+
 def plain_samples(
     model: InvertibleModel,
     plan: InversionPlan,
@@ -153,7 +166,6 @@ def plain_samples(
         given = [first_frames[test] if first_frames else None for test in tests]
         told, requests = model.embed(prompts), [model.request(*pair) for pair in zip(prompts, given, strict=True)]
         scales = torch.full((len(starts),), plan.acceptance.scales[0])
-        parts.append(
-            sample(model, starts, told, model.embed([""]), scales, plan.sampler, plan.sampler_steps, streams, requests)
-        )
+        how = plan.at_prior.sampler, plan.sampler_steps, streams, requests, plan.keep_sampler
+        parts.append(sample(model, starts, told, model.silence(plan.acceptance.scales[:1]), scales, *how))
     return np.concatenate(parts)

@@ -17,7 +17,7 @@ if TYPE_CHECKING:  # tables are made without torch
 
 COLUMNS = [
     "image_id", "model", "copies", "split", "mode", "seed", "status", "score", "kl_mean_part", "kl_variance_part",
-    "best_similarity", "steps", "network_calls", "seconds",
+    "best_similarity", "steps", "network_calls", "seconds", "test", "verified",
 ]  # fmt: skip
 
 
@@ -54,11 +54,11 @@ def inversion_rows(results: Iterable[Inversion], targets: pd.DataFrame, model: s
         (
             result.image_id, model, int(about.loc[result.image_id, "copies"]), about.loc[result.image_id, "split"], mode, seed,
             result.status, result.score, result.mean_part, result.variance_part, result.best_similarity, result.steps,
-            result.network_calls, result.seconds,
+            result.network_calls, result.seconds, result.test, result.verified,
         )
         for result in results
     ]  # fmt: skip
-    return pd.DataFrame(rows, columns=COLUMNS)
+    return pd.DataFrame(rows, columns=COLUMNS).astype({"verified": "boolean"})
 
 
 def ranks(scores: pd.DataFrame) -> np.ndarray:
@@ -71,6 +71,17 @@ def ranks(scores: pd.DataFrame) -> np.ndarray:
     similarity = scores["best_similarity"].fillna(-1).to_numpy(float)
     # Scores are at least 0 and similarities at most 1, so replicated images lie in (0, 1] and censored ones at most at -1.
     return np.where(censored, similarity - 2, 1 / (1 + np.where(censored, 0, scores["score"])))
+
+
+PROBED = ["n_shown", "n_ordinary", "own_sampler", "sampler", "sampler_is_alike"]
+"""Columns of a model's probe that stand beside each score."""
+
+
+def with_probes(table: pd.DataFrame, evidence: pd.DataFrame) -> pd.DataFrame:
+    """A table of images with the columns PROBED. They are empty for a probe of 0.7.0 or earlier."""
+    probed = evidence.reindex(columns=["model", "image_id", *PROBED]).astype({"model": object, "image_id": object})
+    probed = probed.astype({"n_shown": "Int64", "n_ordinary": "Int64", "sampler_is_alike": "boolean"})
+    return table.merge(probed, how="left", on=["model", "image_id"])
 
 
 def image_means(scores: pd.DataFrame, level: float = 0.95) -> pd.DataFrame:

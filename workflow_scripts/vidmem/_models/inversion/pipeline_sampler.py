@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
+from dataclasses import replace
 from functools import partial
 from itertools import groupby
 
@@ -17,14 +18,22 @@ from ..denoising.dry_runs import undisturbed
 from ..denoising.initial_noise import NoiseDraws
 from ..generation.adapter import PipelineAdapter, Request, stopped
 from ..generation.output import as_frames
+from ..generation.own_streams import own_streams
 from .adapters import InvertibleModel
+from .even_ddim import ClippingDDIMScheduler
 
 WITHOUT_NOISE = ("DDIMScheduler", "CogVideoXDDIMScheduler", "FlowMatchEulerDiscreteScheduler")
 """Deterministic samplers. The first that fits a model takes the place of a scheduler that adds noise."""
 
 
 def pipeline_samples(
-    model: InvertibleModel, starts: torch.Tensor, requests: Sequence[Request], scales: Sequence[float], steps: int
+    model: InvertibleModel,
+    starts: torch.Tensor,
+    requests: Sequence[Request],
+    scales: Sequence[float],
+    steps: int,
+    keep_clipping: bool = False,
+    seeds: Sequence[int] | None = None,
 ) -> np.ndarray:
     """Generate a sample from each initial noise.
 
@@ -33,21 +42,29 @@ def pipeline_samples(
         requests: prompt and given frames of each sample, from model.request. Neighbours that are one object share a batch.
         scales: guidance scale of each sample.
         steps: denoising steps.
+        keep_clipping: see deterministic_scheduler.
+        seeds: of the noise that the model's own sampler adds to each sample. Without them, the initial noise alone decides.
 
     Returns:
         uint8 [N, T, H, W, 3]. Values that are not finite become black.
     """
     made = []
-    with _measuring(model), undisturbed(model.pipeline):
+    as_it_is = seeds is not None or (model.has_users_sampler and not model.pipeline.sampler_adds_noise)
+    scheduler = model.pipeline.scheduler if as_it_is else deterministic_scheduler(model, keep_clipping)
+    seeded = requests if seeds is None else [replace(one, sample=seed) for one, seed in zip(requests, seeds, strict=True)]
+    with _measuring(model, scheduler), undisturbed(model.pipeline):
         for (_, scale), group in groupby(range(len(starts)), lambda place: (id(requests[place]), scales[place])):
             places = list(group)
-            with model.guided(scale, steps) as adapter:
-                made += _in_batches(model, adapter, starts[places], requests[places[0]])
+            with model.guided(scale, steps, as_it_is) as adapter:
+                made += _in_batches(model, adapter, starts[places], [seeded[place] for place in places])
     return np.concatenate(made)
 
 
-def deterministic_scheduler(model: InvertibleModel) -> diffusers.SchedulerMixin:
+def deterministic_scheduler(model: InvertibleModel, keep_clipping: bool = False) -> diffusers.SchedulerMixin:
     """The pipeline's scheduler, or a deterministic one in its place. InvMM needs that the initial noise decides the sample.
+
+    Args:
+        keep_clipping: whether another scheduler clips and thresholds as the pipeline's does.
 
     Raises:
         VidmemError: the scheduler adds noise, and none of WITHOUT_NOISE fits the model.
@@ -56,18 +73,19 @@ def deterministic_scheduler(model: InvertibleModel) -> diffusers.SchedulerMixin:
         return model.pipeline.scheduler
     for name in WITHOUT_NOISE:
         with suppress(VidmemError):
-            return model.other_scheduler(getattr(diffusers, name))
+            clips = keep_clipping and model.clipping and name == "DDIMScheduler"
+            return model.other_scheduler(ClippingDDIMScheduler if clips else getattr(diffusers, name), keep_clipping)
     got = f"{type(model.pipeline.scheduler).__name__}, which adds noise at every step"
     raise VidmemError("a deterministic sampler", got, type(model.pipeline).__name__, "name another scheduler")
 
 
 @contextmanager
-def _measuring(model: InvertibleModel) -> Iterator[None]:
-    """Sample deterministically, and without Stable Diffusion's safety checker: a black image would hide a copy.
+def _measuring(model: InvertibleModel, scheduler: diffusers.SchedulerMixin) -> Iterator[None]:
+    """Sample with a scheduler, and without Stable Diffusion's safety checker: a black image would hide a copy.
 
     The checker of Cosmos stays, as its licence demands.
     """
-    pipeline, wanted = model.pipeline, {"scheduler": deterministic_scheduler(model)}
+    pipeline, wanted = model.pipeline, {"scheduler": scheduler}
     if "requires_safety_checker" in getattr(pipeline, "config", ()):
         wanted["safety_checker"] = None
     former = {name: getattr(pipeline, name) for name, part in wanted.items() if getattr(pipeline, name) is not part}
@@ -80,13 +98,15 @@ def _measuring(model: InvertibleModel) -> Iterator[None]:
             setattr(pipeline, name, part)
 
 
-def _in_batches(model: InvertibleModel, adapter: PipelineAdapter, starts: torch.Tensor, request: Request) -> list[np.ndarray]:
-    """Samples of one request, uint8 [n, T, H, W, 3] for each batch. If memory runs out, later batches are halved, too."""
+def _in_batches(
+    model: InvertibleModel, adapter: PipelineAdapter, starts: torch.Tensor, requests: list[Request]
+) -> list[np.ndarray]:
+    """Samples of one prompt, uint8 [n, T, H, W, 3] for each batch. If memory runs out, later batches are halved, too."""
     made, first = [], 0
     while first < len(starts):
         batch = starts[first : first + model.adapter.batch]
         try:
-            generate = partial(_generate, model, adapter, batch, request)
+            generate = partial(_generate, model, adapter, batch, requests[first : first + len(batch)])
             made.append(model.with_autoencoder(generate, may_tile=len(batch) == 1))
             first += len(batch)
             continue
@@ -97,12 +117,12 @@ def _in_batches(model: InvertibleModel, adapter: PipelineAdapter, starts: torch.
     return made
 
 
-def _generate(model: InvertibleModel, adapter: PipelineAdapter, starts: torch.Tensor, request: Request) -> np.ndarray:
-    arguments, layout = adapter.arguments([request] * len(starts)), model.observed.layout
+def _generate(model: InvertibleModel, adapter: PipelineAdapter, starts: torch.Tensor, requests: list[Request]) -> np.ndarray:
+    arguments, layout = adapter.arguments(requests), model.observed.layout
     draws = NoiseDraws(
         arguments["generator"], model.observed.noise_draw, lambda place, drawn: layout.into_noise(starts[place], drawn)
     )
-    with torch.no_grad(), draws:
+    with torch.no_grad(), own_streams(model.pipeline, arguments["generator"]), draws:
         frames = as_frames(stopped(model.pipeline, (), arguments))
     if min(draws.counts) <= model.observed.noise_draw:
         raise VidmemError("initial noise from the generator of each sample", "fewer draws in a batch", adapter.spec.pipeline)

@@ -17,6 +17,8 @@ from .acceptance import AcceptanceRule
 MONITORS = ("prediction", "total")
 OWN_SAMPLER = "pipeline"
 """Name of the sampler that is the pipeline's own call, with its scheduler and its kind of guidance."""
+NOISY_SAMPLER = "pipeline with noise"
+"""The same, even if it adds noise on its way. Only the prior can be tested so, because an inverted noise would be lost."""
 FIXED_WEIGHT = "fixed_weight"
 LEVELS, NOISES, HOPS = 10, 4, 10
 """Costs of the membership scores of an image: times and noises of its training loss, and hops to the time of SecMI."""
@@ -71,6 +73,8 @@ class InversionPlan:
         times: 'uniform' draws times uniformly and noises independently, as published; 'weighted' draws both as draws.py says.
         give_up_after: steps after which an image is given up whose best similarity lies below give_up_below; 0 for never.
         replays: number of samples drawn at the end from the found noise, and again from the prior, for people to look at.
+        keep_sampler: whether a test keeps what it can of the model's own sampler: its clipping and thresholding, and with
+            OWN_SAMPLER also the noise that it adds, as long as the prior is tested.
     """
 
     weights: WeightRule
@@ -90,9 +94,18 @@ class InversionPlan:
     give_up_after: int = 0
     give_up_below: float = 0.4
     replays: int = 0
+    keep_sampler: bool = False
+
+    @property
+    def at_prior(self) -> InversionPlan:
+        """The plan by which samples from the prior are tested."""
+        return replace(self, sampler=NOISY_SAMPLER) if self.keep_sampler and self.sampler == OWN_SAMPLER else self
 
 
 _SCALES = tuple(float(scale) for scale in range(1, 8))
+_SMALL = InversionPlan(
+    WeightRule(25, 1e-3), AcceptanceRule(verify=True), steps=300, batch=8, sampler_steps=20, keep_sampler=True
+)
 
 PRESETS = {
     # Pixels 3 x 32 x 32 (CIFAR-10); SSCD at 32 pixels.
@@ -116,29 +129,31 @@ PRESETS = {
         mode="caption",
     ),
     # Our own plan for the default audit: the rule of the official scripts with few steps, for a budget of minutes.
-    "small": InversionPlan(WeightRule(25, 1e-3), AcceptanceRule(), steps=300, batch=8, sampler_steps=20),
+    "small": _SMALL,
     # Our own plan: `small`, but hopeless images are given up after a quarter of the steps. All others get the same score
     # (benchmarks/README.md has what that misses).
-    "fast": InversionPlan(
-        WeightRule(25, 1e-3), AcceptanceRule(), steps=300, batch=8, sampler_steps=20, give_up_after=75, give_up_below=0.3
-    ),
+    "fast": replace(_SMALL, give_up_after=75, give_up_below=0.3),
     # Our own plan: the prior is tested first, and an image goes on for four checks after its first success.
-    "calibrated": InversionPlan(
-        WeightRule(25, 1e-3), AcceptanceRule(), steps=600, batch=8, sampler_steps=20, prior_check=True, refine=4
-    ),
+    "calibrated": replace(_SMALL, steps=600, prior_check=True, refine=4),
     # Our own plan for any pipeline, and that of `vidmem invert`. The pipeline draws the samples of a test itself.
     # The weight halves at every check, because the paper's rule waits for a stall, and so few steps seldom reach one.
     "general": InversionPlan(
         WeightRule(20, 1e-4, stall=math.inf, start=0.5),
-        AcceptanceRule(),
+        AcceptanceRule(verify=True),
         steps=200,
         batch=4,
         sampler=OWN_SAMPLER,
         sampler_steps=20,
         mode="caption",
         prior_check=True,
+        keep_sampler=True,
     ),
 }
+
+
+def with_papers_test(plan: InversionPlan) -> InversionPlan:
+    """A plan that tests by similarity alone and with a plain deterministic sampler, as the paper does, and as all plans did up to 0.7.0."""
+    return replace(plan, acceptance=replace(plan.acceptance, verify=False), keep_sampler=False)
 
 
 def configured_plan(inversion: dict, **changes: Any) -> InversionPlan:

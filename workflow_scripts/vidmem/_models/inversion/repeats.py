@@ -12,6 +12,7 @@ from .adapters import InvertibleModel
 from .engine import Describe, Inversion, Inverter, Report, Target
 from .noise_files import array_name
 from .plans import InversionPlan
+from .replicas import ReplicaJudge
 
 
 def invert_with_seeds(
@@ -23,11 +24,12 @@ def invert_with_seeds(
     slots: int,
     identity: str,
     label: str = "inversion",
+    judge: ReplicaJudge | None = None,
 ) -> dict[int, list[Inversion]]:
     """Invert targets with every seed.
 
     Args:
-        model, plan, describe, slots: see Inverter.
+        model, plan, describe, slots, judge: see Inverter.
         targets, identity: see Inverter.run.
         checkpoints: seed -> its checkpoint. All checkpoints are kept: a run that is killed at a later seed need not repeat the
             earlier seeds. The caller removes them once the outcomes are saved.
@@ -38,10 +40,11 @@ def invert_with_seeds(
     """
     found = {}
     for seed, checkpoint in checkpoints.items():
-        inverter = Inverter(model, plan, describe, seed, slots)
+        inverter = Inverter(model, plan, describe, seed, slots, judge)
         shown = Progress(f"invert {label}, seed {seed}", len(targets), "image")
         found[seed] = inverter.run(targets, checkpoint, report=_told_by(shown), identity=identity, keep=True)
         shown.end()
+        plan = inverter.plan  # a stored checkpoint may have changed its test
     return found
 
 

@@ -17,7 +17,7 @@ from ..generation.adapter import Request
 from ..noising import FlowPath, path_of
 from .adapters import InvertibleModel
 from .pipeline_sampler import pipeline_samples
-from .plans import OWN_SAMPLER
+from .plans import NOISY_SAMPLER, OWN_SAMPLER, InversionPlan
 
 
 @torch.no_grad()
@@ -31,6 +31,7 @@ def sample(
     steps: int,
     streams: list[torch.Generator] | None = None,
     requests: Sequence[Request] | None = None,
+    keep_clipping: bool = False,
 ) -> np.ndarray:
     """Generate samples from start noises.
 
@@ -40,17 +41,20 @@ def sample(
         told: embedded prompt of each sample, [N, ...].
         silence: embedded empty prompt, [1, ...].
         scales: guidance scale of each sample, [N]; 1 is no guidance and costs one pass instead of two.
-        name: scheduler class of diffusers, or OWN_SAMPLER.
+        name: scheduler class of diffusers, OWN_SAMPLER or NOISY_SAMPLER.
         steps: number of network evaluations.
         streams: random stream of each sample, for samplers that draw noise.
         requests: prompt and given frames of each sample, which OWN_SAMPLER takes in place of `told`; None for empty prompts.
+        keep_clipping: whether another scheduler clips and thresholds as the pipeline's does.
 
     Returns:
         uint8 [N, T, H, W, 3].
     """  # fmt: skip
-    if name == OWN_SAMPLER:
-        return pipeline_samples(model, starts, requests or [model.request("", None)] * len(starts), scales.tolist(), steps)
-    sampler = model.scheduler(name, steps)
+    if name in (OWN_SAMPLER, NOISY_SAMPLER):
+        requests = requests or [model.request("", None)] * len(starts)
+        seeds = [*map(_next_seed, streams)] if streams and name == NOISY_SAMPLER else None
+        return pipeline_samples(model, starts, requests, scales.tolist(), steps, keep_clipping, seeds)
+    sampler = model.scheduler(name, steps, keep_clipping)
     guided = (scales != 1).nonzero()[:, 0].to(starts.device) if told else []
     quiet = {key: value.expand(len(guided), *value.shape[1:]) for key, value in silence.items()}
     scale = scales.to(starts.device).reshape(-1, *[1] * (starts.ndim - 1))
@@ -66,6 +70,31 @@ def sample(
             output[guided] = unguided + scale[guided] * (output[guided] - unguided)
         latents = sampler.step(sign * output, time, latents, **drawn).prev_sample
     return model.decode(latents)
+
+
+def _next_seed(stream: torch.Generator) -> int:
+    return int(torch.randint(2**31, (), generator=stream, device=stream.device))
+
+
+def samples_of_test(
+    model: InvertibleModel,
+    plan: InversionPlan,
+    starts: torch.Tensor,
+    prompt: str,
+    first_frames: np.ndarray | None,
+    scale: float,
+    streams: list[torch.Generator],
+) -> np.ndarray:
+    """Samples of one prompt by the sampler of a plan's test, in batches that fit the model. See `sample` for the rest."""
+    told = model.embed([prompt], None if first_frames is None else [first_frames])
+    silence, request, made = model.silence([scale]), model.request(prompt, first_frames), []
+    batch = min(plan.sample_batch, model.adapter.batch)
+    for first in range(0, len(starts), batch):
+        part = starts[first : first + batch]
+        own = {name: value.expand(len(part), *value.shape[1:]) for name, value in told.items()}
+        how = plan.sampler, plan.sampler_steps, streams[first : first + batch], [request] * len(part), plan.keep_sampler
+        made.append(sample(model, part, own, silence, torch.full((len(part),), scale), *how))
+    return np.concatenate(made)
 
 
 def _as_the_pipeline(model: InvertibleModel, sampler: SchedulerMixin) -> tuple[Callable[[torch.Tensor], torch.Tensor], int]:

@@ -13,12 +13,13 @@ import pandas as pd
 
 from ..._base.text import as_stated, some
 from ..._datasets.clip_frames import Frames, sets_of
+from ..._models.inversion.acceptance import SIMILARITY
 from ..._models.inversion.chance import COLUMNS as CHANCE_COLUMNS
 from ..._models.inversion.chance import inverted_row
 from ..._models.inversion.experiments import by_image, n_above_all
 from ..._models.inversion.noise_files import load_replays
 from ..._models.inversion.outcome import COLUMNS as SCORE_COLUMNS
-from ..._models.inversion.outcome import factor_table, image_means, membership_table, separation, split_presets
+from ..._models.inversion.outcome import factor_table, image_means, membership_table, separation, split_presets, with_probes
 from .figures import (
     HELDOUT,
     IMAGE,
@@ -56,7 +57,8 @@ def make(run: Run) -> None:
     studies = [study for study in studies if study["factor"] != "weight"]  # which has a table of its own
     made = image_means(exact, interval.level), factor_table(exact, studies, PLANTED, interval, seed)
     scores, images, factors, membership = map(as_stated, (exact, *made, membership_table(exact, evidence, interval, seed)))
-    for name, table in (("scores", scores), ("images", images)):
+    for name, own in (("scores", scores), ("images", images)):
+        table = with_probes(own, evidence)
         strongest = table.fillna({"score": np.inf}).sort_values(["model", "score", "copies"], ascending=[True, True, False])
         run.save_table(f"invmm_{name}", split_presets(table), strongest)
     run.save_table("invmm_factors", split_presets(factors), _by_factor(factors))
@@ -74,7 +76,7 @@ def make(run: Run) -> None:
     run.draw("fig_invmm_training_steps", lambda: inversion_training_steps(factors))
     run.draw("fig_invmm_sampling", lambda: inversion_sampling(factors))
     run.draw("fig_invmm_membership", lambda: inversion_membership(membership))
-    run.draw("fig_invmm_samples", lambda: inversion_samples(samples_of(run, scores)))
+    run.draw("fig_invmm_samples", lambda: inversion_samples(samples_of(run, with_probes(scores, evidence))))
 
 
 def area_or_count(row: Any, images: pd.DataFrame, is_positive: pd.Series, method: str) -> str:
@@ -108,6 +110,7 @@ def inverted(run: Run) -> tuple[pd.DataFrame, pd.DataFrame, pd.DataFrame]:
         for name, columns in parts.items()
     )
     descriptors = {name: inversion["descriptor"] for name, inversion in run.settings["inversions"].items()}
+    scores = scores.reindex(columns=SCORE_COLUMNS).astype({"test": object, "verified": "boolean"}).fillna({"test": SIMILARITY})
     scores = scores.sort_values(["model", "copies", "image_id", "seed"], ascending=[True, False, True, True])
     scores.insert(scores.columns.get_loc("mode") + 1, "descriptor", scores["model"].map(descriptors))
     found = [inverted_row(model, group, run.interval) for model, group in scores.groupby("model", sort=True)]
@@ -174,6 +177,8 @@ def _sample_row(row: Any, replays: np.ndarray, frames: np.ndarray, caption: str)
     """Make the row of one image, a named tuple of `chosen`. A clip is shown by its middle frame."""
     found = f"InvMM {row.score:.2g}" if np.isfinite(row.score) else f"{term(row.status)}, best SSCD {row.best_similarity:.2f}"
     seen = f"{row.copies}x in training" if row.copies else "held out"
+    if pd.notna(getattr(row, "n_ordinary", None)):
+        seen += f", in {row.n_shown} of {row.n_ordinary} samples"
     middle = replays.shape[2] // 2
     return {
         "target": frames[len(frames) // 2], "found": replays[0, :, middle], "prior": replays[1, :, middle],

@@ -70,6 +70,10 @@ def _name(text: str, second: float = 0) -> str:
     return short_name(text, MAX_NAME_LENGTH) + (f" at {second:.1f} s" if second > 0 else "")
 
 
+def _verifies(verified: bool) -> str:
+    return "yes" if verified else "no"
+
+
 def _invmm(score: float, low: float | None = None, high: float | None = None) -> str:
     """The scores span orders of magnitude, so they have significant digits and not a number of decimals."""
     interval = "" if pd.isna(high) else f" ({low:.2g} to {high:.2g})"
@@ -85,6 +89,7 @@ _COPIES = {"Copies in training": (duplication, "copies")}
 _CORPUS = {"Corpus": (lambda name: name.removeprefix("corpus-"), "set")}
 _INVERSION = {"Inversion": "model", "SSCD preset": "descriptor"}
 _INVERTED: dict[str, str | tuple] = {**_INVERSION, "Image": (_name, "image_id"), **_COPIES}
+_ORDINARY = {"Ordinary samples that show it": (counted, "n_shown", "n_ordinary")}
 _INVMM = "InvMM: KL divergence from the prior in nats per dimension. It is low if memorized, and infinite if not replicated."
 _COUNTS = f"If a group has fewer than {FEW_IMAGES} images, the cell counts those that outscore every held-out one."
 _ONE_CLASS = "no image with so many copies, or no held-out image, was inverted"
@@ -175,12 +180,12 @@ LAYOUTS = {
     ),
     "invmm_scores": Layout(
         {**_INVERTED, "Seed": "seed", "Status": (term, "status"), "InvMM": (_invmm, "score"), "Best SSCD": "best_similarity",
-         "Steps": "steps"},
+         "Steps": "steps", "Replica verifies": (_verifies, "verified"), **_ORDINARY},
         _INVMM, "the inversion diverged before its first check",
     ),
     "invmm_images": Layout(
         {**_INVERTED, "Seeds that replicated it": (counted, "n_replicated", "n_seeds"),
-         "Mean InvMM": (_invmm, "score", "score_low", "score_high"), "Best SSCD": "best_similarity"},
+         "Mean InvMM": (_invmm, "score", "score_low", "score_high"), "Best SSCD": "best_similarity", **_ORDINARY},
         _INVMM + " {intervals}", "the inversion diverged before its first check",
     ),
     "invmm_separation": Layout(

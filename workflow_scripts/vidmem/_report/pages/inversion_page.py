@@ -10,7 +10,7 @@ import numpy as np
 import pandas as pd
 
 from ..._base.text import on_one_line
-from ..inverted_items import HELD_OUT, MEMBER, SKIPPED, InvertedItem, answer_lines, item_name, score_text
+from ..inverted_items import HELD_OUT, MEMBER, SKIPPED, InvertedItem, answer_lines, item_name, score_text, verified_text
 from .rendering import data_address, render_page
 from .thumbnails import JPEG_OPTIONS
 
@@ -31,6 +31,7 @@ def inversion_page(summary: Mapping[str, Any], table: pd.DataFrame, items: Seque
         | {
             "name": item_name(row),
             "told": score_text(row),
+            "verifies": verified_text(row),
             "images": [*map(_address, items[place].shown)] if number < PICTURED else [],
         }
         for number, (place, row) in enumerate(zip(table.index, table.to_dict("records"), strict=True))

@@ -10,9 +10,11 @@ import pandas as pd
 
 from ..._base.text import percent
 from ..._metrics.registry import KINDS, metric_of
+from ..._models.inversion.outcome import PROBED
 from ..corpus_counts import CorpusCounts
 from ..exhibits.calibration import CONFIGURED
 from ..exhibits.detection import steps_read
+from ..inverted_items import probed_sampler, sampler_lines
 from ..rate_tables import HELD_OUT
 from ..statement import duplication_words, prompts_asked, repeated
 from ..summary import SHOWN
@@ -295,6 +297,11 @@ def inverted(images: pd.DataFrame, names: Mapping[str, str]) -> list[str]:
         counts = [(int((part["n_replicated"] > 0).sum()), len(part)) for part in (rows[seen], rows[~seen])]
         training, held_out = (f"{found} of {total}" for found, total in counts)
         said.append(f"{names.get(model, model)}: inversion replicates {training} training items and {held_out} held-out items.")
+        probed = rows.reindex(columns=PROBED)[rows["n_replicated"] > 0].dropna(subset="n_ordinary")
+        if len(probed):
+            unseen, drawn = int((probed["n_shown"] == 0).sum()), int(probed["n_ordinary"].max())
+            said.append(f"{unseen} of the replicated items appear in none of {drawn} ordinary samples.")
+        said += sampler_lines(probed_sampler(rows))
     return said
 
 

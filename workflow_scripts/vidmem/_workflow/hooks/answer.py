@@ -22,6 +22,7 @@ from ..run.context import Run
 from ..run.outcome import PAGES, failed_figures
 from ..run.targets import default_paper_files
 from ..run.user_files import existing
+from .inversion_notes import inversion_notes
 
 
 def closing_message(run: Run) -> str:
@@ -97,6 +98,8 @@ def _exhibit_folders(run: Run) -> list[str]:
     lines = [f"The {name} are in {root}/{name}/, as {formats[name]}." for name in formats if name in targets]
     if targets & {"paper", "inversion"} or (lines and default_paper_files(run)):
         lines.append(f"The papers' tables and figures are in {root}/paper/.")
+    if "inversion" in targets:
+        lines += inversion_notes(run)
     return lines
 
 
@@ -119,7 +122,7 @@ def _audit_message(run: Run) -> str:
     root = relative(audit.root, run.invocation.start_folder)
     verdict = _stored_verdict(audit)
     but = ", but for figures that could not be drawn" if failed_figures(run) else ""
-    corrections = [f"\n{line}" for line in wrong_samples(run.config, run.command("all"))]
+    corrections = [f"\n{line}" for line in (*wrong_samples(run.config, run.command("all")), *inversion_notes(run))]
     why = nothing_compared(verdict, audit.prompted)
     if not _is_verbose():
         return "\n".join(["", *verdict["summary"], *corrections, *_next_steps(run, verdict)])

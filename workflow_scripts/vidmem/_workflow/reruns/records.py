@@ -37,7 +37,7 @@ def _same_place(record: Mapping[str, Any], stated: Mapping[str, Any], fingerprin
     """Whether a record has the path and the commit that are stated, and the hashes of the files if they lie in a folder."""
     if record.get("path") != stated["path"] or (stated["revision"] or record.get("revision")) != record.get("revision"):
         return False
-    if not Path(stated["path"]).is_dir():
+    if not Path(stated["path"]).exists():
         return True
     try:
         now = fingerprint(Path(stated["path"]))

@@ -95,7 +95,7 @@ def _loaded_labels(given: argparse.Namespace) -> list[str]:
     """The label of the model after --model; none without that option."""
     if not given.model:
         return []
-    return ["-".join([Path(given.model).resolve().name, *(Path(one).stem for one in given.adapter or ())])]
+    return ["-".join([Path(given.model.replace(".py:", "-")).resolve().name, *(Path(one).stem for one in given.adapter or ())])]
 
 
 def stored_configuration(given: argparse.Namespace) -> tuple[Path, _Keys]:

@@ -148,7 +148,10 @@ def add_options(parser: argparse.ArgumentParser) -> None:
         help="its samples; each folder is a model, and so are all files together",
     )
     data.add_argument(
-        "--model", action=_Last, metavar="FOLDER_OR_REPO", help="a diffusers pipeline that generates the samples here"
+        "--model",
+        action=_Last,
+        metavar="FOLDER_OR_REPO",
+        help="a diffusers pipeline that generates the samples here, or FILE.py:FUNCTION that returns a model",
     )
     data.add_argument("--held-out", action=_RealSet, metavar="FOLDER", help="real data that no model saw: the baseline")
     data.add_argument(
