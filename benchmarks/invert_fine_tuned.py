@@ -3,8 +3,7 @@
     python benchmarks/invert_fine_tuned.py digits/ run/ --grey
 
 The folder has at least 100 images of one kind, which are resized to 28 pixels. The network is trained on all but 32 of them,
-and then fine-tuned on 16 of those. These 16 and the other 16 are inverted with the default plan, with and without
-the verification of replicas.
+and then fine-tuned on 16 of those. These 16 and the other 16 are inverted with the default plan.
 """
 
 import argparse
@@ -82,6 +81,7 @@ def main() -> None:
     parser.add_argument("images", type=Path)
     parser.add_argument("folder", type=Path)
     parser.add_argument("--grey", action="store_true")
+    parser.add_argument("--similarity-alone", action="store_true", help="do not verify replicas, as in the paper")
     parser.add_argument("--steps", type=int, default=4000, help="of the fine-tuning")
     options = parser.parse_args()
 
@@ -101,9 +101,8 @@ def main() -> None:
     net.load_state_dict(torch.load(weights, weights_only=True))
 
     model = vidmem.wrap(net, shape=pixels.shape[1:], betas=BETAS)
-    for name, verify in (("ours", True), ("paper", False)):
-        sides = options.folder / "training", options.folder / "held-out"
-        print(vidmem.invert(sides[0], model, sides[1], plan={"verify": verify}, out=options.folder / name), flush=True)
+    training, held_out, out = (options.folder / name for name in ("training", "held-out", "invmm"))
+    print(vidmem.invert(training, model, held_out, plan={"verify": not options.similarity_alone}, out=out))
 
 
 if __name__ == "__main__":

@@ -12,7 +12,7 @@ from vidmem._cli.command import main
 
 @pytest.mark.slow
 @pytest.mark.parametrize("release", releases_in("inversions"))
-def test_it_is_resumed_with_its_scores(release, weights, user_cache, tmp_path, monkeypatch):
+def test_it_is_resumed_with_its_scores(release, weights, user_cache, tmp_path, monkeypatch, capsys):
     unpack(MUSEUM / f"inversions/{release}.tar.xz", tmp_path)
     results = tmp_path / "results/inverted"
     scores = pd.read_csv(results / "invmm.csv")
@@ -26,4 +26,6 @@ def test_it_is_resumed_with_its_scores(release, weights, user_cache, tmp_path, m
     pd.testing.assert_frame_equal(pd.read_csv(results / "invmm.csv")[list(scores)], scores)
     assert summary.keys() <= json.loads((results / "invmm.json").read_text()).keys()
     assert (results / "invmm.html").is_file()
+    assert json.loads((results / "invmm.json").read_text())["settings"]["verify"] is False
+    assert "To compute them again, delete results/inverted/inversions" in capsys.readouterr().out
     assert list(results.glob("earlier-*")) == []

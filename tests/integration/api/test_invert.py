@@ -281,6 +281,16 @@ def test_adapters_of_two_checkpoints_have_two_names():
     assert label_of("wan", ["run/checkpoint-500/pytorch_lora_weights.safetensors"]) == "wan with checkpoint-500"
 
 
+def test_an_adapter_in_the_cache_of_the_hub_keeps_its_name(saved, tmp_path):
+    blob, link = tmp_path / "blobs" / ("5e" * 32), tmp_path / "snapshots/commit/mine.safetensors"
+    for file in (blob, link):
+        file.parent.mkdir(parents=True)
+    save_lora(diffusers.WanTransformer3DModel.from_pretrained(saved("WanPipeline") / "transformer"), blob)
+    link.symlink_to(blob)
+    assert saved_entry(saved("WanPipeline"), Options(adapters=[link]))[0]["adapters"] == [{"path": str(link)}]
+    assert label_of("wan", [link]) == "wan with mine"
+
+
 def test_a_stated_mode_needs_its_captions(command, saved, tmp_path):
     shutil.copy(tmp_path / "clips/a.mp4", tmp_path / "clips/bare.mp4")
     refused(lambda: vidmem.invert("clips", saved("WanPipeline"), mode="caption"), "a caption of every item", "bare.mp4")

@@ -36,9 +36,9 @@ def change(config, path, value):
     ("path", "value", "messages"),
     [
         ("models/reference-text/stps", 3, ["unexpected key 'stps'", "models.reference-text", "did you mean 'steps'"]),
-        ("inversions/text/plan", {"fixed_weight": 0, "delta": 1}, ["either fixed_weight or delta", "inversions.text.plan"]),
-        ("inversions/text/groups/normal", {"source": "traind"}, ["'traind'", "inversions.text.groups.normal.source"]),
-        ("inversions/text/groups/normal", {}, ["1 or more keys", "inversions.text.groups.normal"]),
+        ("inversions/pixels/plan", {"fixed_weight": 0, "delta": 1}, ["either fixed_weight or delta", "inversions.pixels.plan"]),
+        ("inversions/pixels/groups/normal", {"source": "traind"}, ["'traind'", "inversions.pixels.groups.normal.source"]),
+        ("inversions/pixels/groups/normal", {}, ["1 or more keys", "inversions.pixels.groups.normal"]),
         ("models/reference-text/steps", "20", ["type integer", "'20'", "models.reference-text.steps"]),
         ("models/reference-text/kind", "difusers", ["models.reference-text.kind", "did you mean 'diffusers'"]),
         ("models/reference-text/corpus", "webvid", ["'webvid'", "models.reference-text.corpus"]),
@@ -382,7 +382,7 @@ def test_a_likely_slip_in_the_size_of_a_corpus_is_explained(schema, source, esti
     ],
 )
 def test_listed_images_are_all_inverted_unless_a_number_is_stated(config, schema, groups, n_images):
-    given = change(config, "inversions/text/groups", groups)
-    assert complete_config(given, schema)["inversions"]["text"]["images_each"] == 10
-    del given["inversions"]["text"]["images_each"]
-    assert complete_config(given, schema)["inversions"]["text"]["images_each"] == n_images
+    given = change(config, "inversions/pixels/groups", groups)
+    assert complete_config(given, schema)["inversions"]["pixels"]["images_each"] == 10
+    del given["inversions"]["pixels"]["images_each"]
+    assert complete_config(given, schema)["inversions"]["pixels"]["images_each"] == n_images

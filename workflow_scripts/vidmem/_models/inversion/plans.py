@@ -152,7 +152,7 @@ PRESETS = {
 
 
 def with_papers_test(plan: InversionPlan) -> InversionPlan:
-    """A plan that tests by similarity alone and with a plain deterministic sampler, as the paper does, and as all plans did up to 0.7.0."""
+    """A plan that tests by similarity alone, with a plain deterministic sampler. All plans did so up to 0.7.0."""
     return replace(plan, acceptance=replace(plan.acceptance, verify=False), keep_sampler=False)
 
 

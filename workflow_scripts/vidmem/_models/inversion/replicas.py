@@ -100,7 +100,7 @@ def _is_far_closer(sample: np.ndarray, target: np.ndarray, others: list[np.ndarr
 
 
 def _detail(clip: np.ndarray) -> np.ndarray:
-    """The detail of an image, float32 [1, h, w]. Of a video only its changes, because other takes share all that stands still."""
+    """The detail of an image, float32 [1, h, w]. For a video only its changes: other takes share all that stands still."""
     frames = clip[:: math.ceil(len(clip) / MAX_FRAMES)]
     grid = Image(frames[0])
     detail = np.stack([grid.detail_of(Thumbnail.grey_of(frame)) for frame in frames])
