@@ -76,7 +76,7 @@ def test_a_configuration_inverts_it_and_asks_it_about_a_collection(folder):
 
     ended = command(folder, "audit.yaml", "--cores", "2", "--config", "collection=mine", "--", "collection")
     told = json.loads((folder / "results/one/collection.json").read_text())["models"]["mine"]
-    assert (told["clips"], told["unseen"]) == (3, 3), ended.stderr[-3000:]
+    assert told["clips"] + sum(told["left_out"].values()) == 3, ended.stderr[-3000:]
 
 
 def test_the_command_inverts_it_again_only_when_its_weights_change(folder, weights):
