@@ -13,6 +13,7 @@ def probe_model(inputs, params, corpora: dict, name: str, device, threads: int, 
     from vidmem._base.statistics import IntervalRule
     from vidmem._base.store import save_table
     from vidmem._datasets.clip_frames import Frames
+    from vidmem._models.generation.limits import needs_caption
     from vidmem._models.inversion.chance import COLUMNS, COMPARED, chance_rows, middle_frames, plain_sample_count
     from vidmem._models.inversion.inputs import load_describer, load_judge, load_model, load_targets, plain_samples
     from vidmem._models.inversion.membership import guidance_magnitude, membership_scores
@@ -34,7 +35,7 @@ def probe_model(inputs, params, corpora: dict, name: str, device, threads: int, 
     describe = load_describer(inputs.weights, inversion["descriptor"], threads)
     with frozen(model.pipeline):
         evidence = membership_scores(model, targets, seed, plan.mode)
-        if plan.mode == "caption":
+        if plan.mode == "caption" and not needs_caption(model.pipeline):
             evidence["magnitude"] = np.array([guidance_magnitude(model, target, seed) for target in targets])
         count, first_frames = plain_sample_count(len(targets[0].frames)), [given[one] for one in trained["clip_id"]]
         samples = plain_samples(model, plan, captions, count, seed, first_frames)

@@ -40,6 +40,22 @@ def folder(weights, tmp_path):
     return tmp_path
 
 
+def configuration():
+    """That of the guide, with its corpus."""
+    sources = [
+        {"name": side, "kind": "folder", "path": side, "split": split, "captions": "sidecar"}
+        for side, split in (("mine", "member"), ("unseen", "heldout"))
+    ]
+    config = yaml.safe_load(re.search(r"```yaml\n(.*?)```", GUIDE, re.S)[1])
+    config |= {
+        "run": "one",
+        "descriptors": DESCRIPTORS,
+        "corpora": {"digits": {"frames": 1, "size": [28, 28], "sources": sources}},
+    }
+    config["inversions"]["mine-inverted"]["plan"] = PLAN
+    return config
+
+
 def succeeded(folder, *words):
     ended = command(folder, *words)
     assert ended.returncode == 0, ended.stderr[-3000:]
@@ -56,17 +72,7 @@ def test_an_audit_follows_the_weights_that_the_function_loads(folder):
 
 
 def test_a_configuration_inverts_it_and_asks_it_about_a_collection(folder):
-    sources = [
-        {"name": side, "kind": "folder", "path": side, "split": split}
-        for side, split in (("mine", "member"), ("unseen", "heldout"))
-    ]
-    config = yaml.safe_load(re.search(r"```yaml\n(.*?)```", GUIDE, re.S)[1])
-    config |= {
-        "run": "one",
-        "descriptors": DESCRIPTORS,
-        "corpora": {"digits": {"frames": 1, "size": [28, 28], "sources": sources}},
-    }
-    config["inversions"]["mine-inverted"]["plan"] = PLAN
+    config = configuration()
     (folder / "audit.yaml").write_text(yaml.safe_dump(config))
     succeeded(folder, "audit.yaml", "--cores", "2", "--", "inversion")
     scores = pd.read_csv(folder / "results/one/tables/invmm_scores.csv")
@@ -87,3 +93,29 @@ def test_the_command_inverts_it_again_only_when_its_weights_change(folder, weigh
         found.append(json.loads(succeeded(folder, *words, "--weights", str(weights / "sscd_int8"), "--json").stdout)["scores"])
     assert found[0] == found[1]  # even the seconds
     assert [scores[0]["item"] for scores in found[1:]] == ["digit d.png", "digit h.png"]
+
+
+CLASSES = """
+import torch, vidmem
+from unet import BETAS, digit, pixels_of
+
+def load():
+    known = torch.stack([pixels_of(digit(name)) for name in "347"])
+    classes = lambda captions: torch.tensor([int(one) for one in captions])
+    return vidmem.wrap(lambda x, t, c: known[c] + 0 * x, (1, 28, 28), betas=BETAS, prediction="sample", condition=classes)
+"""
+
+
+def test_a_model_of_classes_is_audited_and_inverted_without_an_empty_prompt(folder):
+    (folder / "my_model.py").write_text(CLASSES)
+    for side in ("mine", "unseen"):
+        for label, file in enumerate(sorted((folder / side).glob("*.png"))):
+            file.with_suffix(".txt").write_text(str(label))
+    config = configuration()
+    del config["models"]["mine"]["unconditional"]
+    config["inversions"]["mine-inverted"]["mode"] = "caption"
+    (folder / "audit.yaml").write_text(yaml.safe_dump(config))
+    succeeded(folder, "audit.yaml", "--cores", "2")
+    scores = pd.read_csv(folder / "results/one/tables/invmm_scores.csv").groupby("split")
+    assert scores["n_shown"].sum().to_dict() == {"heldout": 0, "member": 6}
+    assert pd.read_csv(folder / "results/one/tables/matches.csv").query("verified")["training_file"].nunique() == 3

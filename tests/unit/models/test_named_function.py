@@ -50,6 +50,7 @@ def test_a_wrong_entry_is_refused_without_running_the_file(keys, told):
 
 def test_a_file_needs_its_function():
     refused(lambda: split_name("code/model.py"), "code/model.py:load")
+    refused(lambda: split_name("code/model:load"), "FILE.py:FUNCTION")
 
 
 @pytest.mark.parametrize(("code", "told"), [

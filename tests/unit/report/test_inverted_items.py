@@ -14,7 +14,7 @@ SETTINGS = {"model": "m", "threshold": 0.5, "frames": 1, "given_frames": 0, "max
 def item(name, score=math.inf, similarity=0.2, ceiling=0.9):
     status = "replicated" if score < math.inf else "not_replicated"
     found = SimpleNamespace(
-        status=status, score=score, best_similarity=similarity, steps=1, network_calls=1, seconds=1, scale=1
+        status=status, score=score, best_similarity=similarity, steps=1, network_calls=1, seconds=1, scale=1, verified=None
     )
     return InvertedItem(name, name.startswith("held"), "", "", found, ceiling)
 

@@ -22,7 +22,9 @@ def earlier_test_line(root: Path, name: str, command: str) -> list[str]:
         tables = [pyarrow.parquet.read_table(file).to_pydict() for file in root.glob(f"inversion/{name}/[0-9]*.parquet")]
     except (OSError, ValueError):  # the run names a damaged file
         return []
-    if all("test" in table and "similarity" not in table["test"] for table in tables):
+    tests = [test for table in tables for test in table.get("test", ["similarity"] * len(table["image_id"]))]
+    if "similarity" not in tests:
         return []
+    mixed = " Its other scores have today's test, so the two do not compare." * (len({*tests}) > 1)
     again = f"{command} --forcerun invert_images probe_model"
-    return [f"The inversions of {name} were begun by an earlier version: {_FAULT}. Compute them again: {again}"]
+    return [f"Scores of the inversion {name} were begun by an earlier version: {_FAULT}.{mixed} Compute them again: {again}"]

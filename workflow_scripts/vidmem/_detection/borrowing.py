@@ -22,6 +22,10 @@ def check_pipeline(pipeline: Any, expected: str, where: str) -> None:
     hint = "for a network of your own: vidmem.wrap(net, shape=(channels, height, width), betas=betas)"
     if not callable(pipeline) or not hasattr(pipeline, "components"):
         raise VidmemError(expected, type(pipeline).__name__, where, hint)
+    if any(
+        value.is_inference() and value.requires_grad for part in networks_of(pipeline).values() for value in part.parameters()
+    ):
+        raise VidmemError("networks that were built outside torch.inference_mode", "inference tensors", where)
     for name in ("unet", "transformer") if type(pipeline).__module__.startswith("diffusers.") else ():
         network = getattr(pipeline, name, None)
         if network is not None and not hasattr(getattr(network, "module", network), "config"):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import copy
 import math
+import os
 import time
 import warnings
 import zipfile
@@ -132,6 +133,8 @@ class Watch:
     ):  # fmt: skip
         if samples < 1 or (every is not None and every < 1):
             raise VidmemError("samples and every >= 1", (samples, every), "vidmem.watch")
+        if not isinstance(corpus, str | os.PathLike):
+            raise VidmemError("the path of a folder, a list or an array file", type(corpus).__name__, "the argument corpus")
         self.pipeline, self.threshold, self.stop = pipeline, threshold, False
         self._called = classic_view(pipeline)
         check_pipeline(self._called, "a diffusers pipeline", "vidmem.watch")
@@ -156,7 +159,7 @@ class Watch:
             signature(self._called.__call__).bind(**dict.fromkeys(asked) | self._call)
         except TypeError as error:
             expected = f"arguments that {type(self.pipeline).__name__} takes"
-            raise VidmemError(expected, str(error), "vidmem.watch", "correct the argument call") from error
+            raise VidmemError(expected, str(error).removeprefix("got "), "vidmem.watch", "correct the argument call") from error
 
     def _network(self) -> Path:
         """The ONNX file of SSCD. The user's file is converted if it is one of torch."""

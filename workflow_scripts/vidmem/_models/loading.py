@@ -31,7 +31,7 @@ from .pipeline_classes import class_of, saved_class, spelling_hint
 from .saved_files import find_model, hub_cache, sentencepiece_files
 from .saved_index import index_file, listed_components
 from .schedulers import kept_settings
-from .wrapping.named_function import call_function
+from .wrapping.named_function import PIPELINE, call_function
 
 if TYPE_CHECKING:
     import diffusers
@@ -47,11 +47,22 @@ def load_pipeline(spec: GenerationSpec) -> diffusers.DiffusionPipeline:
     import diffusers
 
     send_to_log()
-    pipeline = call_function(Path(spec.path), spec.function) if spec.function else _load_saved(spec)
+    pipeline = _load_by_function(spec, spec.function) if spec.function else _load_saved(spec)
     if spec.scheduler:
         if not hasattr(diffusers, spec.scheduler):
             raise VidmemError("a scheduler class of diffusers", spec.scheduler, "models.scheduler")
         pipeline.scheduler = other_scheduler(pipeline.scheduler, getattr(diffusers, spec.scheduler))
+    return pipeline
+
+
+def _load_by_function(spec: GenerationSpec, function: str) -> diffusers.DiffusionPipeline:
+    from .modular.classic_form import classic_view
+
+    pipeline = classic_view(call_function(Path(spec.path), function))
+    name = type(pipeline).__name__
+    if name != spec.pipeline and not name.endswith(PIPELINE):  # how a class of diffusers is called follows from this key
+        hint = "only a model of vidmem.wrap needs no class"
+        raise VidmemError(f"pipeline: {name}, which {function} returns", spec.pipeline, "models.<name>.pipeline", hint)
     return pipeline
 
 

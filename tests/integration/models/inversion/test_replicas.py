@@ -59,6 +59,7 @@ def test_a_loose_copy_needs_other_items_to_count(stream):
     sample = as_clip(textures[0] + 0.7 * (texture(stream, 32) - 128))
     assert ReplicaJudge(describe, items).likeness(sample, items[0]) == Likeness.LOOSE_COPY
     assert ReplicaJudge(describe, items).likeness(sample, items[1]) == Likeness.LOOK_ALIKE
+    assert ReplicaJudge(describe, [*items, items[0] // 2 * 2]).likeness(sample, items[0]) == Likeness.LOOSE_COPY
     assert ReplicaJudge(describe, items[:2]).likeness(sample, items[0]) == Likeness.LOOK_ALIKE
     assert ReplicaJudge(describe).likeness(items[0], items[0]) == Likeness.VERIFIED_COPY
 

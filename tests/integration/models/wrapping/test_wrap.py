@@ -100,7 +100,8 @@ def test_classes_need_no_empty_caption_unless_they_guide(tmp_path):
     }
     refused(lambda: vidmem.invert(tmp_path, model, guidance=3, **QUICK), "empty caption")
     (tmp_path / "c.txt").unlink()
-    refused(lambda: vidmem.invert(tmp_path, model, **QUICK), "empty caption")
+    refused(lambda: vidmem.invert(tmp_path, model, **QUICK), "a caption of every item", "c.png")
+    refused(lambda: model(4), "a caption for each sample")
 
 
 def test_guidance_extrapolates_from_the_empty_caption():
@@ -132,6 +133,9 @@ def test_a_network_behind_a_function_is_evaluated_and_given_back_as_it_was(tmp_p
     (velocity, {"betas": None}, "one of betas, sigmas and noise_at"),
     (velocity, {"sigmas": (1, 2)}, "betas and sigmas"),
     (velocity, {"betas": ALPHAS}, "not the alphas"),
+    (velocity, {"betas": (1e-4, 0.02)}, "a beta for each timestep"),
+    (velocity, {"betas": None, "sigmas": (0, 80)}, "both above 0"),
+    (velocity, {"sampler": lambda noise: [noise, THREE + 0 * noise]}, "a tensor from sampler(noise)"),
     (velocity, {"betas": "linear"}, "numbers as betas"),
     (velocity, {"prediction": "flow"}, "noise_at"),
     (velocity, {"betas": None, "noise_at": 1000}, "noise_at=0 or noise_at=1"),
@@ -146,6 +150,15 @@ def test_a_wrong_wrapping_is_refused_at_once(net, keys, told):
     refused(lambda: vidmem.wrap(net, **{"shape": SHAPE, "betas": BETAS} | keys), told)
 
 
+def test_networks_are_found_however_they_are_reached():
+    nets = {name: torch.nn.BatchNorm2d(1).double() for name in ("denoiser", "average")}
+    model = vidmem.wrap(lambda x, t: nets["denoiser"](x), SHAPE, betas=BETAS, sampler=lambda noise: nets["average"](noise))
+    for own_sampler in (False, True):
+        model(2, 4, own_sampler=own_sampler)
+    assert [*model.unet.networks] == [*nets.values()]
+    assert all(net.training and net.num_batches_tracked == 0 for net in nets.values())
+
+
 def test_a_network_without_gradients_is_not_called_unreplicated():
     model = vidmem.wrap(torch.no_grad()(Recaller(THREE).forward), SHAPE, betas=BETAS)
     refused(lambda: vidmem.invert(digit("7"), model, **QUICK), "a gradient of net(x, t)")
@@ -157,6 +170,7 @@ def test_a_plain_module_is_sent_to_wrap_before_any_work(tmp_path):
         refused(lambda model=model: vidmem.invert(tmp_path, model, size=(28, 28)), "vidmem.wrap")
         refused(lambda model=model: vidmem.watch(model, tmp_path, every=500), "vidmem.wrap")
     wrapped = vidmem.wrap(Recaller(THREE), SHAPE, betas=BETAS)
+    refused(lambda: vidmem.watch(wrapped, THREE), "the path of a folder")
     refused(lambda: vidmem.watch(wrapped, tmp_path, every=500, call={"steps": 3}), "'steps'")
 
 

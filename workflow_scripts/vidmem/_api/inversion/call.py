@@ -30,11 +30,13 @@ from ..._compat.parameters import checkpoint_recipe
 from ..._config.audit import RECIPES, inversion_keys, sscd_weights
 from ..._detection.borrowing import borrowed
 from ..._extract.descriptors import PRESETS, layout_weights_of
+from ..._models.generation.limits import needs_caption
 from ..._models.inversion.adapters import InvertibleModel
 from ..._models.inversion.engine import Inverter, Target
 from ..._models.inversion.inputs import load_describer, model_around
 from ..._models.inversion.replicas import Describe, ReplicaJudge
 from ..._models.modular.classic_form import classic_view
+from ..._models.networks.precision import networks_of, swaps_weights
 from ..._models.signatures import call_of
 from ..._models.wrapping.named_function import call_function, split_name
 from ..._report.inverted_items import InvertedItem, inversion_table, item_name, sampler_lines, score_text
@@ -191,6 +193,8 @@ def prepare(items: Any, model: Any, held_out: Any, options: Options, scratch: Pa
         label = f"{Path(named[0]).stem}-{named[1]}" if named else ""
         model = classic_view(call_function(Path(named[0]), named[1]) if named else model)
         entry = loaded_entry(model, options)
+        if needs_caption(model):
+            options = replace(options, mode=options.mode or "caption")
         settings = settings_of(sides, entry, None, "prompt" in signature(type(model).__call__).parameters, options)
         digest = digest_of_function(Path(named[0]), named[1], model) if named else None
         return Prepared(label or label_of_loaded(model), options, settings, model, None, digest)
@@ -212,7 +216,7 @@ def run(prepared: Prepared, folder: Path) -> InversionResult:
     inversion = settings.inversion | {"dtype": options.dtype or (cost.dtype if cost else "float32")}
     weights = weights_for(folder, sscd_weights(inversion["descriptor"]), options.weights)
     describe = load_describer(str(weights), inversion["descriptor"], torch.get_num_threads())
-    if prepared.digest:  # nobody else holds this pipeline
+    if prepared.digest and not any(map(swaps_weights, networks_of(prepared.pipeline).values())):  # nobody else holds it
         prepared.pipeline.to(device)
     lent: AbstractContextManager = nullcontext() if prepared.pipeline is None else borrowed(prepared.pipeline)
     with lent, torch.inference_mode(False), torch.enable_grad():

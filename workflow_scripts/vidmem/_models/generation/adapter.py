@@ -29,7 +29,7 @@ from .attention import AttentionReader
 from .denoiser_calls import DenoiserCall, denoiser_input, denoiser_output
 from .guidance import GuidanceRecorder, Reducer, StopGeneration, by_frame, guidance_magnitudes
 from .guidance_scale import negative_prompt, scale_arguments, set_guiders
-from .limits import TAKE_LISTS, check_request, cut_prompt, read_prompts, why_alone
+from .limits import TAKE_LISTS, check_request, cut_prompt, needs_caption, read_prompts, why_alone
 from .memory import check_decoder, free_memory
 from .output import as_frames, flagged, nothing_to_see
 from .own_streams import own_streams
@@ -285,7 +285,8 @@ class PipelineAdapter:
 
     def _probe(self, requests: list[Request], reduce: Reducer, extra_pass: bool, steps: int) -> list[Sample]:
         found = self._first_steps(requests, reduce, steps)
-        found = self._two_calls(requests, reduce) if extra_pass and not found else found
+        if extra_pass and not found and not needs_caption(self.pipeline):
+            found = self._two_calls(requests, reduce)
         samples = []
         for index, request in enumerate(requests):
             guidance = [{name: value[index].cpu().numpy() for name, value in step.items()} for step in found]

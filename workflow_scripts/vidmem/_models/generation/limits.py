@@ -116,6 +116,11 @@ def check_first_frame(spec: GenerationSpec, accepted: Mapping[str, Parameter]) -
         raise VidmemError(f"a first frame: {spec.pipeline} starts from an image", "none", where, hint)
 
 
+def needs_caption(pipeline: DiffusionPipeline) -> bool:
+    """Whether a pipeline has no empty prompt, as a wrapped model that takes only classes."""
+    return bool(getattr(pipeline, "trial_prompts", ()))
+
+
 def read_prompts(pipeline: DiffusionPipeline, prompts: Sequence[str]) -> tuple[list[str], dict[str, Any]]:
     """Prompts as a pipeline hands them to its tokenizers, and the options that it gives with them; see LatentVideoPipeline."""
     cleaned = getattr(pipeline, "cleaned", str)

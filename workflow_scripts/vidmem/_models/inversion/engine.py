@@ -154,8 +154,9 @@ class Inverter:
         slots = slots if model.mixes_prompts else 1
         self.judge = judge or ReplicaJudge(describe)
         self.model, self.plan, self.describe, self.seed, self.slots = model, plan, describe, seed, slots
-        if model.dtype != torch.float32 and getattr(model.path, "prediction", "") == "epsilon":
+        if model.dtype.itemsize < 4 and getattr(model.path, "prediction", "") == "epsilon":
             hint = "an epsilon rounded to half precision adds up to 0.07 to the error; its progress threshold is 0.001"
+            hint += ". Call .float() on a network of your own"
             raise VidmemError("float32 weights for a model of epsilon", str(model.dtype), "inversion.dtype", hint)
         self.conditioning = Conditioning(model, plan.mode)
         if plan.sampler == OWN_SAMPLER and plan.mode in ("prompt", "embedding"):

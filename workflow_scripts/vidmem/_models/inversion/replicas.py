@@ -68,8 +68,15 @@ class ReplicaJudge:
         others = [place for place, item in enumerate(self._items) if not np.array_equal(item, target)]
         if self._is_verified(sample, target, others):
             return Likeness.VERIFIED_COPY
-        is_closest = _is_far_closer(sample, target, [self._items[place] for place in others])
-        return Likeness.LOOSE_COPY if is_closest else Likeness.LOOK_ALIKE
+        return Likeness.LOOSE_COPY if self._is_far_closer(sample, target, others) else Likeness.LOOK_ALIKE
+
+    def _is_far_closer(self, sample: np.ndarray, target: np.ndarray, others: list[int]) -> bool:
+        """Whether a sample has under MAX_DISTANCE_RATIO of its distance from each item that is no duplicate of the target."""
+        own, items = _detail(sample), [self._items[place] for place in others]
+        limit = (1 - correlation(own, _detail(target))) / MAX_DISTANCE_RATIO
+        close = [item for item in items if 1 - correlation(own, _detail(item)) <= limit]
+        has_enough = len(items) - len(close) >= MAX_RIVALS  # one of a few items is far closer than the rest by chance
+        return has_enough and all(self._is_verified(item, target, []) for item in close)
 
     def _is_verified(self, sample: np.ndarray, target: np.ndarray, others: list[int]) -> bool:
         own, wanted = self._descriptors_of([sample, target])
@@ -88,15 +95,6 @@ class ReplicaJudge:
     def _descriptors_of(self, clips: list[np.ndarray]) -> np.ndarray:
         """Descriptors float32 [n, d] of the middle frames, at which the verifier begins."""
         return np.asarray(self._describe(np.stack([clip[len(clip) // 2] for clip in clips])), np.float32)
-
-
-def _is_far_closer(sample: np.ndarray, target: np.ndarray, others: list[np.ndarray]) -> bool:
-    """Whether a sample lies at less than MAX_DISTANCE_RATIO of its distance from the nearest other item."""
-    if len(others) < MAX_RIVALS:
-        return False  # one of a few items is far closer than the rest by chance
-    own = _detail(sample)
-    distance, *of_others = (1 - correlation(own, _detail(item)) for item in (target, *others))
-    return distance < MAX_DISTANCE_RATIO * min(of_others)
 
 
 def _detail(clip: np.ndarray) -> np.ndarray:

@@ -77,11 +77,10 @@ def wrap(
     path_of(scheduler)  # it refuses a schedule under which the prediction does not define the sample
 
     frames = shape[1] if len(shape) == 4 else 1
-    denoiser = Denoiser(net, predict, sample_size=list(shape[-2:]), num_frames=frames, video_length=frames)
+    denoiser = Denoiser(net, predict, sampler, sample_size=list(shape[-2:]), num_frames=frames, video_length=frames)
     autoencoder = _autoencoder(encode, decode, black, white, shape[0])
     kind = WrappedPipeline if condition is None else PromptedWrappedPipeline
     pipeline = kind(denoiser, scheduler, autoencoder, None if condition is None else Conditioner(condition))
-    pipeline.sampler = sampler
     with frozen(pipeline), torch.no_grad():
         denoiser.register_to_config(latent_shape=_latent_shape(autoencoder, shape, computing_device(denoiser)))
         _try_once(pipeline)

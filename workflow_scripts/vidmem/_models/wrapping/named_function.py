@@ -28,6 +28,8 @@ OF_SAVED_MODELS = (
     "quantization", "device_map",
 )  # fmt: skip
 """Keys that say how a saved model is loaded."""
+WRITTEN = (".log", ".csv", ".jsonl", ".png", ".jpg", ".gif", ".mp4")
+"""Endings of what a training writes all the time, and a model does not read."""
 SAVED_MODEL = ("model_index.json", "config.json")
 """Files by which a folder is known to be a saved model. Another folder may be the training data."""
 
@@ -49,6 +51,8 @@ def split_name(model: Any) -> tuple[str, str] | None:
     if is_code(model):
         raise VidmemError("a Python file with a function", str(model), "the model", f"such as {model}:load")
     found = re.fullmatch(r"(.+\.py):(\w+)", str(model))
+    if not found and re.search(r".:[\w()]*$", str(model)) and not os.path.exists(model):
+        raise VidmemError("FILE.py:FUNCTION", str(model), "the model", "such as my_model.py:load")
     return (found[1], found[2]) if found else None
 
 
@@ -115,7 +119,7 @@ def _imported(node: ast.AST, module: Path, folder: Path) -> list[Path]:
 def _named(path: Path) -> list[Path]:
     """The files that a text names. os.path answers False for a text that is too long for a name, where pathlib raises."""
     if os.path.isfile(path):
-        return [path]
+        return [] if path.suffix.lower() in WRITTEN else [path]
     if any(os.path.isfile(path / name) for name in SAVED_MODEL):
         return [one for one in path.rglob("*") if one.is_file()]
     return []
@@ -144,7 +148,10 @@ def call_function(file: Path, function: str) -> Any:
     except (Exception, SystemExit) as error:
         raise_if_machine_fault(error)
         got = f"{type(error).__name__}: {on_one_line(str(error), 300)}"
-        raise VidmemError("a function without arguments that runs", got, where, f"it ran in {Path.cwd()}") from error
+        hint = f"paths in it start at {Path.cwd()}, and imports beside the file"
+        raise VidmemError(
+            "a file that can be imported, and a function that runs without arguments", got, where, hint
+        ) from error
     finally:
         sys.argv = arguments
         sys.path.remove(folder)

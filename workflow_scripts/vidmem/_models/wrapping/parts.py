@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-import inspect
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from functools import partial
 from typing import Any
 
 import torch
@@ -17,6 +15,7 @@ from ..._base.machine.faults import is_out_of_memory, raise_if_machine_fault
 from ..._base.text import on_one_line
 from ...errors import VidmemError
 from ..networks.precision import computing_device, main_dtype
+from .used_networks import called_modules, modules_in
 
 WHERE = "vidmem.wrap"
 Function = Callable[..., Any]
@@ -39,30 +38,11 @@ def expecting(expected: str, hint: str = "") -> Iterator[None]:
 
 
 def tensor_of(output: Any, what: str) -> torch.Tensor:
-    """The tensor that a function returned: by itself, as the `sample` of diffusers' outputs, or first in a tuple."""
-    found = output[0] if isinstance(output, tuple | list) and output else getattr(output, "sample", output)
+    """The tensor that a function returned: by itself, or as the `sample` of diffusers' outputs."""
+    found = getattr(output, "sample", output)
     if not isinstance(found, torch.Tensor):
-        raise VidmemError(f"a tensor from {what}", type(output).__name__, WHERE)
+        raise VidmemError(f"a tensor from {what}", type(output).__name__, WHERE, "a lambda can pick or convert it")
     return found
-
-
-def modules_in(function: Any, depth: int = 2) -> Iterator[torch.nn.Module]:
-    """The networks that a function uses. They must be moved, frozen and put into evaluation mode with the pipeline."""
-    if isinstance(function, torch.nn.Module):
-        yield function
-    elif inspect.ismethod(function):
-        yield from modules_in(function.__self__, depth)
-    elif isinstance(function, partial):
-        for value in (function.func, *function.args, *function.keywords.values()):
-            yield from modules_in(value, depth)
-    elif depth and callable(function) and not inspect.isclass(function):
-        if inspect.isfunction(function):
-            variables = inspect.getclosurevars(function)
-            used = [*variables.nonlocals.values(), *variables.globals.values()]
-        else:
-            used = list(getattr(function, "__dict__", {}).values())
-        for value in used:
-            yield from modules_in(value, depth - 1)
 
 
 class Part(ModelMixin, ConfigMixin):
@@ -70,25 +50,62 @@ class Part(ModelMixin, ConfigMixin):
 
     config_name = "config.json"
 
-    def __init__(self, *functions: Function, **config: Any):
+    def __init__(self, *functions: Function | None, **config: Any):
         super().__init__()
-        self.functions = functions
-        self.networks = torch.nn.ModuleList(dict.fromkeys(module for one in functions for module in modules_in(one)))
-        if not any(True for _ in self.parameters()):  # a device and a number format are read from the weights
-            self.anchor = torch.nn.Parameter(torch.zeros(()), requires_grad=False)
+        self.functions, self._untried = functions, set(range(len(functions)))
+        self.networks = torch.nn.ModuleList()
+        self._add([module for one in functions for module in modules_in(one)])
         self.register_to_config(**config)
 
-    def placed(self, values: torch.Tensor) -> torch.Tensor:
-        """Floating-point values on the device of the networks, in their number format."""
-        return values.to(computing_device(self), main_dtype(self))
+    def run(self, number: int, first: Any, *others: Any) -> Any:
+        """Call one of the functions. A tensor as its first argument gets the device and the number format of the networks."""
+
+        def call() -> Any:
+            given = first.to(computing_device(self), main_dtype(self)) if torch.is_tensor(first) else first
+            return self.functions[number](given, *others)  # type: ignore[misc]
+
+        if number not in self._untried:
+            return call()
+        self._untried.remove(number)
+        with called_modules() as called:
+            try:
+                return call()
+            except Exception:
+                if not self._add(called):
+                    raise
+                return call()  # only now is it known where the networks compute
+            finally:
+                self._add(called)
+
+    def _add(self, modules: list[torch.nn.Module]) -> bool:
+        """Take some modules among the networks, and say whether any was new."""
+        known = set(self.modules())
+        new = [module for module in dict.fromkeys(modules) if module not in known]
+        self.networks.extend(new)
+        has_weights = any(True for _ in self.networks.parameters())
+        # A device and a number format are read from the weights, so a function without any gets one.
+        self.register_parameter("anchor", None if has_weights else torch.nn.Parameter(torch.zeros(()), requires_grad=False))
+        return bool(new)
 
 
 class Denoiser(Part):
-    """The user's network, called as a U-Net of diffusers is."""
+    """The user's network, called as a U-Net of diffusers is; and their sampler, if they have one."""
 
-    def __init__(self, net: Function, predict: Predict, **config: Any):
-        super().__init__(net, **config)
+    def __init__(self, net: Function, predict: Predict, sampler: Function | None, **config: Any):
+        super().__init__(net, sampler, **config)
         self._predict = predict
+
+    def sample_as_user(self, noise: torch.Tensor, condition: torch.Tensor | None, seed: int) -> torch.Tensor:
+        """Samples by the user's sampler. It draws from torch's global stream, which is seeded, and then restored."""
+        told = () if condition is None else (condition,)
+        call = f"sampler(noise{', c' * len(told)})"
+        with torch.random.fork_rng(), expecting(f"a function {call} that takes noise of shape {tuple(noise.shape)}"):
+            torch.manual_seed(seed)
+            samples = tensor_of(self.run(1, noise.clone(), *told), call)
+        if samples.shape != noise.shape or not samples.is_floating_point():
+            expected = f"samples of the shape of the noise, {tuple(noise.shape)}, in the units of x"
+            raise VidmemError(expected, f"{tuple(samples.shape)} of {samples.dtype}", WHERE)
+        return samples.to(noise)
 
     def forward(
         self, sample: torch.Tensor, timestep: torch.Tensor, encoder_hidden_states: torch.Tensor | None = None
@@ -100,10 +117,13 @@ class Denoiser(Part):
 
     def _checked(self, noisy: torch.Tensor, times: torch.Tensor, *condition: torch.Tensor) -> torch.Tensor:
         call = f"net(x, t{', c' * len(condition)})"
-        expected = f"a network that takes {call}, with x of shape {tuple(noisy.shape)} and t of shape ({len(times)},)"
-        hint = "check `shape`; a lambda can reorder arguments, and `condition` adds a third"
+        expected = (
+            f"a network that takes {call}, with x of shape {tuple(noisy.shape)} and t of shape ({len(times)},) in {times.dtype}"
+        )
+        hint = "give the denoiser, and not the module of its loss; a lambda can convert or reorder the arguments"
         with expecting(expected, hint):
-            output = tensor_of(self.functions[0](self.placed(noisy), times, *condition), call)
+            returned = self.run(0, noisy, times, *condition)
+        output = tensor_of(returned[0] if isinstance(returned, tuple) and returned else returned, call)
         if output.shape == (len(noisy), 2 * noisy.shape[1], *noisy.shape[2:]):
             output = output[:, : noisy.shape[1]]  # the rest is a learned variance
         if output.shape != noisy.shape:
@@ -121,14 +141,14 @@ class Autoencoder(Part):
         """Latents from pixels [N, C, H, W] or [N, C, T, H, W] in -1..1."""
         black, white = self.config.levels
         with expecting(f"a function encode(x) that takes pixels of shape {tuple(pixels.shape)}"):
-            latents = self.functions[0](self.placed(black + (pixels + 1) / 2 * (white - black)))
+            latents = self.run(0, black + (pixels + 1) / 2 * (white - black))
         return (tensor_of(latents, "encode(x)").to(pixels.device),)
 
     def decode(self, latents: torch.Tensor) -> DecoderOutput:
         """Pixels in -1..1 from latents."""
         black, white = self.config.levels
         with expecting(f"a function decode(z) that takes latents of shape {tuple(latents.shape)}"):
-            pixels = tensor_of(self.functions[1](self.placed(latents)), "decode(z)")
+            pixels = tensor_of(self.run(1, latents), "decode(z)")
         return DecoderOutput((pixels.to(latents.device) - black) / (white - black) * 2 - 1)
 
 
@@ -137,9 +157,11 @@ class Conditioner(Part):
 
     def forward(self, captions: list[str]) -> torch.Tensor:
         """The condition [N, ...] of N captions."""
-        hint = "" if all(captions) else "guidance, and items without a caption, need a condition for the empty caption"
+        hint = "it must take any text, or the numbers of classes from '0'"
+        if not all(captions):
+            hint = "guidance, and items without a caption, need a condition for the empty caption"
         with expecting(f"a function condition(captions) that takes {on_one_line(repr(captions[:2]), 120)}", hint):
-            condition = tensor_of(self.functions[0](captions), "condition(captions)")
+            condition = tensor_of(self.run(0, captions), "condition(captions)")
         if condition.shape[:1] != (len(captions),):
             raise VidmemError(f"a condition with a row for each of {len(captions)} captions", tuple(condition.shape), WHERE)
         return condition

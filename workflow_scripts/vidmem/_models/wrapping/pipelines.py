@@ -15,7 +15,7 @@ from diffusers.utils.torch_utils import randn_tensor
 from ...errors import VidmemError
 from ..loading import frozen
 from ..networks.precision import computing_device
-from .parts import WHERE, Autoencoder, Conditioner, Denoiser, Function, expecting, tensor_of
+from .parts import Autoencoder, Conditioner, Denoiser, Function
 
 Generators = torch.Generator | list[torch.Generator] | None
 MAX_ROUNDING = 0.01
@@ -32,13 +32,11 @@ class WrappedPipeline(DiffusionPipeline):
     """A denoiser without a condition.
 
     Attributes:
-        sampler: the user's own, from initial noise and perhaps a condition to samples; None to sample with the scheduler.
         trial_prompts: captions that the condition takes, where that does not take every text.
     """
 
     _optional_components = ["vae", "conditioner"]  # noqa: RUF012  diffusers reads a list
     model_cpu_offload_seq = "conditioner->unet->vae"
-    sampler: Function | None = None
     trial_prompts: Sequence[str] = ()
 
     def __init__(
@@ -59,12 +57,17 @@ class WrappedPipeline(DiffusionPipeline):
         """Generate samples. Their length is that of `shape`; `own_sampler` says whether the user's sampler draws them."""
         return self._generate(batch_size, None, 1.0, num_inference_steps, generator, own_sampler)
 
+    @property
+    def sampler(self) -> Function | None:
+        """The user's own sampler; None if the scheduler samples."""
+        return self.unet.functions[1]
+
     @cached_property
     def sampler_adds_noise(self) -> bool:
         """Whether the user's sampler makes different samples from one initial noise."""
         with frozen(self), torch.no_grad():
             noise = self._noise(1, torch.Generator().manual_seed(0))
-            first, second = (self._sample_as_user(noise, self._condition(self.trial_prompts[:1]), seed) for seed in (0, 1))
+            first, second = (self.unet.sample_as_user(noise, self._condition(self.trial_prompts[:1]), seed) for seed in (0, 1))
         return not torch.allclose(first, second, atol=MAX_ROUNDING)
 
     def _noise(self, count: int, generator: Generators) -> torch.Tensor:
@@ -84,7 +87,7 @@ class WrappedPipeline(DiffusionPipeline):
             if self.sampler is not None and own_sampler:
                 stream = generator[0] if isinstance(generator, list) else generator
                 seed = torch.randint(2**62, (), generator=stream, device=stream.device if stream else "cpu")
-                latents = self._sample_as_user(latents, condition, int(seed))
+                latents = self.unet.sample_as_user(latents, condition, int(seed))
             else:
                 latents = self._denoise(latents, condition, guidance, steps, generator)
             pixels = latents if self.vae is None else self.vae.decode(latents).sample
@@ -110,18 +113,6 @@ class WrappedPipeline(DiffusionPipeline):
             latents = scheduler.step(prediction, time, latents, **drawing).prev_sample
         return latents
 
-    def _sample_as_user(self, noise: torch.Tensor, condition: torch.Tensor | None, seed: int) -> torch.Tensor:
-        """Such a sampler draws from torch's global stream, which is seeded here, and then given back as it was."""
-        assert self.sampler is not None
-        told = () if condition is None else (condition,)
-        call = f"sampler(noise{', c' * len(told)})"
-        with torch.random.fork_rng(), expecting(f"a function {call} that takes noise of shape {tuple(noise.shape)}"):
-            torch.manual_seed(seed)
-            samples = tensor_of(self.sampler(self.unet.placed(noise).clone(), *told), call)
-        if samples.shape != noise.shape:
-            raise VidmemError(f"samples of the shape of the noise, {tuple(noise.shape)}", tuple(samples.shape), WHERE)
-        return samples.to(noise)
-
 
 class PromptedWrappedPipeline(WrappedPipeline):
     """A denoiser with a condition, which is made from prompts."""
@@ -137,5 +128,9 @@ class PromptedWrappedPipeline(WrappedPipeline):
         output_type: str = "np",
     ) -> Samples:
         """Generate a sample for each prompt, with classifier-free guidance against the empty prompt."""
+        if not isinstance(prompt, str | Sequence):
+            raise VidmemError(
+                "a caption for each sample", repr(prompt), "a model with a condition", 'such as model(["0", "1"])'
+            )
         prompts = [prompt] if isinstance(prompt, str) else list(prompt)
         return self._generate(len(prompts), prompts, guidance_scale, num_inference_steps, generator, own_sampler)

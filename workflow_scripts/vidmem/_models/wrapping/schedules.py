@@ -15,6 +15,8 @@ PREDICTIONS = {"noise": "epsilon", "sample": "sample", "v": "v_prediction"}
 """What a network of diffusion predicts -> the name of that in diffusers."""
 TIMESTEPS = 1000
 """Into so many timesteps a continuous range of noise levels is divided."""
+MIN_BETAS = 4
+"""Fewer are the ends of a range, and no schedule."""
 RHO = 7
 """Exponent by which EDM spaces its noise levels (Karras et al. 2206.00364, Equation 5)."""
 
@@ -39,7 +41,9 @@ def schedule_of(
     prediction = prediction or allowed[0]
     if prediction not in allowed:
         hint = "flow matching takes noise_at in place of betas" * (prediction == "flow")
-        raise VidmemError(f"a prediction of {', '.join(allowed)} with {given[0]}", repr(prediction), WHERE, hint)
+        raise VidmemError(
+            f"prediction={' or '.join(map(repr, allowed))}, because {given[0]} is given", repr(prediction), WHERE, hint
+        )
     if betas is not None:
         return _ddpm(_numbers(betas, "betas"), PREDICTIONS[prediction], clip_range)
     if sigmas is not None:
@@ -56,6 +60,8 @@ def _numbers(values: Numbers, name: str) -> torch.Tensor:
 
 
 def _ddpm(betas: torch.Tensor, prediction: str, clip_range: float | None) -> tuple[SchedulerMixin, Predict]:
+    if len(betas) < MIN_BETAS:
+        raise VidmemError("a beta for each timestep", betas.tolist(), WHERE, "such as torch.linspace(0.0001, 0.02, 1000)")
     if betas.max() > 1 or betas[0] > betas[-1]:
         got = f"{betas[0]:.4g} to {betas[-1]:.4g}"
         raise VidmemError("betas that rise, such as 0.0001 to 0.02", got, WHERE, "give the betas, and not the alphas")
@@ -73,6 +79,8 @@ def _ddpm(betas: torch.Tensor, prediction: str, clip_range: float | None) -> tup
 def _edm(sigmas: torch.Tensor, prediction: str) -> tuple[SchedulerMixin, Predict]:
     """EDM's clean + sigma noise, divided by sqrt(1 + sigma^2), is the noising of a DDPM. DDIM is then EDM's Euler sampler."""
     lowest, highest = float(sigmas[sigmas > 0].min()), float(sigmas.max())
+    if lowest == highest:
+        raise VidmemError("a lowest and a highest sigma, both above 0", sigmas.tolist()[:4], WHERE, "such as (0.002, 80)")
     levels = torch.linspace(lowest ** (1 / RHO), highest ** (1 / RHO), TIMESTEPS, dtype=torch.float64) ** RHO
     alphas = 1 / (1 + levels**2)
     betas = 1 - alphas / torch.cat([torch.ones(1), alphas[:-1]])

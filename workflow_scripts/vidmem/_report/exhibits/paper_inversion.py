@@ -80,7 +80,7 @@ def _detection_notes(run: Run, table: pd.DataFrame, compared: list[str]) -> Iter
         if not methods:
             yield f"{run.label_of(name)} lacks positives, or negatives: a group named normal or held-out."
         elif "magnitude" not in methods and configured_plan(inversions[name]).mode == "caption":
-            yield f"{run.label_of(name)} was probed by a version without the magnitude."
+            yield f"{run.label_of(name)} has no empty prompt, or was probed by a version without the magnitude."
     if any(inversions[name]["path"].endswith(PUBLISHED_MODEL) for name in compared):
         yield PUBLISHED
 

@@ -378,13 +378,18 @@ def inversion_calls(inversion: Config, targets: Span) -> Span:
 
 
 def comparison_calls(inversion: Config, targets: Span) -> Span:
-    """Network evaluations of the comparisons for inversions: membership scores of the images, and plain samples."""
+    """Network evaluations of the comparisons for inversions: membership scores of the images, and plain samples.
+
+    The check of a sampler that stands in is left out, because only the loaded model shows whether there is one.
+    """
     from ..._models.inversion.chance import plain_sample_count
     from ..._models.inversion.plans import HOPS, LEVELS, NOISES, configured_plan
 
     plan = configured_plan(inversion)
     drawn = plain_sample_count(inversion["frames"]) * plan.sampler_steps * (1 if plan.acceptance.scales[0] == 1 else 2)
-    return targets * (LEVELS * NOISES + HOPS + 3 + 2 * NOISES * (plan.mode == "caption")) + Span.of(drawn)
+    has_own_samples = plan.mode == "caption" or bool(inversion.get("first_frame"))
+    own = has_own_samples * plan.acceptance.samples * plan.sampler_steps * (1 if plan.acceptance.scales[-1] == 1 else 2)
+    return targets * (LEVELS * NOISES + HOPS + 3 + 2 * NOISES * (plan.mode == "caption") + own) + Span.of(drawn)
 
 
 def region_counts(config: Config, work: Workload) -> dict[str, Span]:

@@ -20,7 +20,7 @@ def inversion_notes(run: Run) -> Iterator[str]:
         from ..._report.inverted_items import probed_sampler, sampler_lines
 
         if configured_plan(inversion).acceptance.verify:
-            yield from earlier_test_line(root, name, run.command("inversion"))
+            yield from earlier_test_line(root, name, run.command("all"))
         with suppress(OSError, ValueError):  # it has not run, or the run names the damaged file
             sampler = probed_sampler(pd.read_parquet(root / "inversion" / name / "membership.parquet"))
             yield from (f"Inversion {name}: {line}" for line in sampler_lines(sampler) if not sampler["is_alike"])

@@ -68,6 +68,7 @@ def _of_files(model: str) -> _Found:
     if not isinstance(pipeline, str):
         hint = (
             "give the base model as --model, and a LoRA as --adapter; for other weights, `vidmem init` writes a configuration"
+            "; for a network of your own, give FILE.py:FUNCTION"
         )
         raise VidmemError("a diffusers pipeline, with model_index.json", model, "--model", hint)
     check_components_here(folder)
@@ -80,9 +81,10 @@ def _of_files(model: str) -> _Found:
 
 def _of_function(file: str, function: str) -> _Found:
     """Only the model itself tells its size, so the function runs now, and again in the jobs."""
+    from ..._models.modular.classic_form import classic_view
     from .loaded_model import loaded_settings
 
-    pipeline = call_function(Path(file), function)
+    pipeline = classic_view(call_function(Path(file), function))
     return type(pipeline).__name__, *loaded_settings(pipeline)
 
 

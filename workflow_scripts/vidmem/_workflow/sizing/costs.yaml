@@ -262,7 +262,7 @@ rules:
     {wildcard: model, sets: [generated], split: shard, when: [guided], gpu: [model], threads: [4, 4], min_mb: 4000,
      min_minutes: 120, seconds: {clips * denoise: 8}}
   invert_images: {wildcard: inversion, split: shard, gpu: [model], threads: [4, 4], min_mb: 6000, min_minutes: 1440}
-  probe_model: {wildcard: inversion, gpu: [model], min_mb: 4000, min_minutes: 240}
+  probe_model: {wildcard: inversion, gpu: [model], min_mb: 4000, min_minutes: 1440}
   trial: {when: [on_request], gpu: [model], threads: [4, 4], min_mb: 4000}
   hidden: {when: [on_request], gpu: [model], threads: [4, 4], min_mb: 4000, min_minutes: 240}
   collection: {when: [on_request], gpu: [model], threads: [4, 4], min_mb: 6000, min_minutes: 240}
