@@ -191,4 +191,5 @@ def test_a_finished_audit_keeps_its_scores(release, project, run):
     if release == "b8fa1d5":  # stored by a CPU that rounded one vector of a cropped view to below EPSILON; 653d54d has it right
         both["value"] = both["value"].mask((both["value"] - 0.038498).abs() < 1e-6, 0.0391535)
     pd.testing.assert_series_equal(both["value"], both["value_now"], check_names=False, atol=1e-6)
+    assert re.search(r"inversion pixels were begun by an earlier version.* --cores all --forcerun invert_images", ended.text)
     assert planned(run, folder) == set()

@@ -119,12 +119,12 @@ def test_a_preset_names_its_weights_and_whether_it_takes_a_gpu(root, schema, pre
 def test_an_inversion_has_the_preset_of_the_audit_or_its_own(root, schema):
     inversions = yaml.safe_load((root / "config.yaml").read_text())["inversions"]
     studied = inversions["pixels"] | {"study": {"factor": "training_steps", "level": 1}}
-    inversions |= {"pixels": studied | {"descriptor": "sscd-large-32"}, "pixels-early": studied}
+    inversions |= {"plain": inversions["pixels"], "pixels": studied | {"descriptor": "sscd-large-32"}, "pixels-early": studied}
     with pytest.raises(VidmemError, match=r"one preset .* the study training_steps(.|\n)*pixels-early\.descriptor"):
         audit_of(root, schema, "config.yaml", inversions=inversions)
-    alone = {name: inversions[name] | {"study": {}} for name in ("pixels", "pixels")}
+    alone = {name: inversions[name] | {"study": {}} for name in ("pixels", "plain")}
     audit = audit_of(root, schema, "config.yaml", inversions=alone)
-    assert audit.model("pixels")["descriptor"] == audit.config["descriptors"]["preset"]
+    assert audit.model("plain")["descriptor"] == audit.config["descriptors"]["preset"]
     assert [audit.inverted_weights(name) for name in alone] == ["sscd_disc_large", "sscd_int8"]
     assert set(audit.all_weights) == {"sscd_int8", "sscd_disc_large"}
 

@@ -95,10 +95,11 @@ def _own_steps(model: InvertibleModel, plan: InversionPlan) -> int:
 
 def are_alike(one: np.ndarray, other: np.ndarray, seed: int) -> bool:
     """Whether two sets of as many descriptors, float [n, d] each, may be of one distribution."""
+    if (gap := gap_between(one, other)) <= MAX_GAP:
+        return True
     both, stream = np.concatenate([one, other]), np.random.default_rng(seed_of("stand-in", seed))
-    gap = gap_between(one, other)
     shuffled = [gap_between(*np.split(stream.permutation(both), 2)) for _ in range(SHUFFLES)]
-    return bool(gap <= MAX_GAP or (1 + np.sum(np.greater_equal(shuffled, gap))) / (1 + SHUFFLES) > LEVEL)
+    return bool((1 + np.sum(np.greater_equal(shuffled, gap))) / (1 + SHUFFLES) > LEVEL)
 
 
 def gap_between(one: np.ndarray, other: np.ndarray) -> float:

@@ -81,10 +81,12 @@ class Part(ModelMixin, ConfigMixin):
         """Take some modules among the networks, and say whether any was new."""
         known = set(self.modules())
         new = [module for module in dict.fromkeys(modules) if module not in known]
+        if not new and hasattr(self, "anchor"):
+            return False
         self.networks.extend(new)
         has_weights = any(True for _ in self.networks.parameters())
         # A device and a number format are read from the weights, so a function without any gets one.
-        self.register_parameter("anchor", None if has_weights else torch.nn.Parameter(torch.zeros(()), requires_grad=False))
+        self.anchor = torch.nn.ParameterList([] if has_weights else [torch.zeros(())]).requires_grad_(False)
         return bool(new)
 
 
