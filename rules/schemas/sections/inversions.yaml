@@ -171,8 +171,8 @@ $defs:
           verify:
             description: Whether a similar sample must also be a copy. It is off in the paper's presets, and on in ours.
             type: boolean
-          keep_sampler:
-            description: Whether tests keep what they can of the model's sampler, such as its clipping. As for verify.
+          keep_clipping:
+            description: Whether another sampler clips as the model's own does. It is off in the paper's presets, and on in ours.
             type: boolean
           sampler: {type: string, description: "Scheduler class of the test, or pipeline for the pipeline's own call."}
           sampler_steps: {type: integer, minimum: 1, description: Network evaluations of the test's sampler.}

@@ -1,4 +1,4 @@
-recipe: 5
+recipe: 6
 outputs:
   inversion/stills/0.parquet:
     best_similarity:
@@ -18,6 +18,8 @@ outputs:
     split: '["member", "member", "heldout"]'
     status: '["not_replicated", "not_replicated", "not_replicated"]'
     steps: '[4, 4, 4]'
+    test: '["copy", "copy", "copy"]'
+    verified: '["<NA>", "<NA>", "<NA>"]'
   inversion/stills/0.safetensors:
     names: 12 values, sha256 1eb86490c7d4
     float32 matrices:

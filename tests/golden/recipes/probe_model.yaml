@@ -1,4 +1,4 @@
-recipe: 2
+recipe: 3
 outputs:
   inversion/stills/membership.parquet:
     copies: '[4, 1, 0]'
@@ -8,6 +8,11 @@ outputs:
     magnitude:
       float64 3: [39.3683, 40.8184, 37.2988, 39.9029]
     model: '["stills", "stills", "stills"]'
+    n_ordinary: '[2, 2, 2]'
+    n_shown: '[0, 0, 0]'
+    own_sampler: '["DDIMScheduler", "DDIMScheduler", "DDIMScheduler"]'
+    sampler: '["DDIMScheduler", "DDIMScheduler", "DDIMScheduler"]'
+    sampler_is_alike: '[true, true, true]'
     secmi:
       float64 3: [6.98956e-06, -7.4411e-06, -7.17435e-06, -6.30243e-06]
     split: '["member", "member", "heldout"]'

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 _FAULT = "they keep its test, which takes look-alikes for replicas and samples without the model's clipping"
-EARLIER_SETTINGS = {"verify": False, "keep_sampler": False}
+EARLIER_SETTINGS = {"verify": False, "keep_clipping": False}
 """Settings that invmm.json did not state then."""
 
 

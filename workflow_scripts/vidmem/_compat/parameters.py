@@ -103,9 +103,9 @@ def checkpoint_recipe(recipe: int | str) -> int | str:
 
 
 def without_own_test(plan: Parameters) -> Parameters:
-    """The fields of a plan without `verify` and `keep_sampler` if these are off. Up to 0.7.0 it had neither."""
+    """The fields of a plan without `verify` and `keep_clipping` if these are off. Up to 0.7.0 it had neither."""
     rule = {key: value for key, value in plan["acceptance"].items() if key != "verify" or value}
-    return {key: value for key, value in plan.items() if key != "keep_sampler" or value} | {"acceptance": rule}
+    return {key: value for key, value in plan.items() if key != "keep_clipping" or value} | {"acceptance": rule}
 
 
 def without_added(value: Any) -> Any:

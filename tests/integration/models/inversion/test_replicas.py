@@ -18,7 +18,7 @@ from vidmem._models.inversion.plans import PRESETS, with_papers_test
 from vidmem._models.inversion.replicas import Likeness, ReplicaJudge
 
 DIGITS = {name: frames_of(digit(name)) for name in STROKES}
-STRICT = replace(PLAN, acceptance=AcceptanceRule(2, threshold=-1, verify=True), steps=10, keep_sampler=True)
+STRICT = replace(PLAN, acceptance=AcceptanceRule(2, threshold=-1, verify=True), steps=10, keep_clipping=True)
 
 
 @pytest.fixture(scope="module")
@@ -41,7 +41,7 @@ def test_an_unseen_digit_passes_only_the_papers_test_and_does_not_verify(three, 
 def test_only_our_presets_have_our_test():
     papers = {name for name, plan in PRESETS.items() if plan == with_papers_test(plan)}
     assert papers == {"ddpm", "ldm", "sd1", "sd2", "sd3"}
-    assert all(plan.acceptance.verify and plan.keep_sampler for name, plan in PRESETS.items() if name not in papers)
+    assert all(plan.acceptance.verify and plan.keep_clipping for name, plan in PRESETS.items() if name not in papers)
 
 
 def texture(stream, side=48):

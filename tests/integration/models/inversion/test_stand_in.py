@@ -12,7 +12,7 @@ from digits import ALPHAS, BETAS, Recaller, digit, per_sample, pixels_of
 from inverted_cases import describe
 from vidmem._api.inversion import call
 from vidmem._models.inversion.adapters import InvertibleModel
-from vidmem._models.inversion.plans import PRESETS
+from vidmem._models.inversion.plans import NOISY_SAMPLER, PRESETS
 from vidmem._models.inversion.sampling import samples_of_test
 from vidmem._models.inversion.stand_in import are_alike, check_sampler
 
@@ -60,13 +60,26 @@ def test_the_sampler_is_named_and_compared(keys, plan, expected):
     assert check_sampler(model, plan, describe, "", np.zeros((0, 28, 28, 3), np.uint8), 0) == expected
 
 
+def test_the_large_variance_of_a_ddpm_is_no_difference_between_samplers():
+    def smooth(x, t):  # ideal for images that are normal around the 3, with a small variance
+        alpha = per_sample(ALPHAS[t], x)
+        return THREE + 0.002 * alpha.sqrt() / (0.002 * alpha + 1 - alpha) * (x - alpha.sqrt() * THREE)
+
+    pipeline, drawn = vidmem.wrap(smooth, SHAPE, betas=BETAS, prediction="sample"), []
+    for variance in ("fixed_small", "fixed_large"):
+        pipeline.scheduler = diffusers.DDPMScheduler(prediction_type="sample", variance_type=variance)
+        noisy, starts = replace(GENERAL, sampler=NOISY_SAMPLER), torch.ones(1, *SHAPE)
+        drawn.append(samples_of_test(InvertibleModel(pipeline), noisy, starts, "", None, 1.0, [torch.manual_seed(0)]))
+    assert np.array_equal(*drawn)
+
+
 def test_two_draws_of_a_model_with_few_modes_are_alike(stream):
     modes = np.eye(4)
     assert np.mean([are_alike(*modes[stream.integers(4, size=(2, 8))], 0) for _ in range(20)]) >= 0.95
     assert not are_alike(modes[stream.integers(3, size=8)], modes[[3] * 8], 0)
 
 
-def test_a_model_that_needs_its_noise_scores_zero_or_is_inconclusive(monkeypatch):
+def test_a_model_that_needs_its_own_sampler_is_inconclusive(monkeypatch):
     def normalized(x, t):
         rest = x - per_sample(ALPHAS[t], x).sqrt() * THREE
         return 0.9 * rest / rest.square().mean((1, 2, 3), True).sqrt()
@@ -76,8 +89,8 @@ def test_a_model_that_needs_its_noise_scores_zero_or_is_inconclusive(monkeypatch
     own = lambda noise: THREE + 0.01 * torch.randn_like(noise)  # noqa: E731
     model = vidmem.wrap(normalized, SHAPE, betas=BETAS, clip=False, sampler=own)
     result = vidmem.invert({name: digit(name) for name in "37"}, model, max_steps=1, steps=5, progress=False)
-    assert result.scores["score"].tolist() == [0, np.inf]
-    assert result.scores["reason"].str.startswith("inconclusive").tolist() == [False, True]
+    assert result.scores["score"].tolist() == [np.inf, np.inf]
+    assert result.scores["reason"].str.startswith("inconclusive").all()
     assert "inconclusive" in str(result).splitlines()[0]
     assert "DDIMScheduler in place of the model's own sampler" in result.html.replace("&#39;", "'")
     assert result.summary["settings"]["sampler"] == "DDIMScheduler"

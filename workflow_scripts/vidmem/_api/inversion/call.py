@@ -333,7 +333,7 @@ def _about(label: str, digest: str | None, settings: Settings, inverter: Inverte
         "samples": plan.acceptance.samples,
         "threshold": plan.acceptance.threshold,
         "verify": plan.acceptance.verify,
-        "keep_sampler": plan.keep_sampler,
+        "keep_clipping": plan.keep_clipping,
         "guidance_scales": list(plan.acceptance.scales),
         "sampler_steps": plan.sampler_steps,
         "plan": inversion["plan"],

@@ -43,7 +43,7 @@ class Store:
         for target in chain([first], targets) if self.folder and self.folder.is_dir() else ():
             if inverter.adopt_test([target], self.checkpoint(target, inverter.seed), self.identity):
                 break
-        name = hash_text(self.identity, inverter.plan.keep_sampler, inverter.seed)[:20]
+        name = hash_text(self.identity, inverter.plan.keep_clipping, inverter.seed)[:20]
         file = self.folder and self.folder / f"{name}.sampler.json"
         if file and (stored := read_object(file)).keys() == {*SamplerChoice._fields}:
             return SamplerChoice(**stored)

@@ -380,7 +380,7 @@ class Inverter:
         Args:
             likeness: int [images, noises, scales]. It gets the Likeness of each sample that reaches the threshold.
         """
-        plan, scales = self.plan if slots[0].checks else self.plan.at_prior, np.array(self.plan.acceptance.scales)
+        plan, scales = self.plan, np.array(self.plan.acceptance.scales)
         prompts = [self.conditioning.prompt(self.targets[slot.target].caption) for slot in slots]
         requests = [self.model.request(prompt, self._given(slot.target)) for prompt, slot in zip(prompts, slots, strict=True)]
 
@@ -399,7 +399,7 @@ class Inverter:
                 plan.sampler_steps,
                 streams,
                 [requests[place] for place in image],
-                plan.keep_sampler,
+                plan.keep_clipping,
             )
             found = np.asarray(self.describe(frames.reshape(-1, *frames.shape[2:])), np.float32)
             wanted = np.stack([self.wanted[slots[i].target] for i in image])
@@ -445,8 +445,7 @@ class Inverter:
             parts = [float(part) for part in divergence(found["mean"][None], found["log_variance"][None])]
         scale, stream = self.plan.acceptance.scales[slot.scale], self._stream(slot, "replay")
         caption = self.targets[slot.target].caption
-        plan = self.plan if slot.checks else self.plan.at_prior
-        replays = replay(self.model, found, plan, plan.replays, stream, caption, scale, self._given(slot.target))
+        replays = replay(self.model, found, self.plan, self.plan.replays, stream, caption, scale, self._given(slot.target))
         arrays = {name: value.numpy() for name, value in found.items()}
         return Inversion(
             self.targets[slot.target].image_id, status, slot.score, parts[0], parts[1], slot.trace,
@@ -528,7 +527,7 @@ def replay(
     told = {name: value.expand(2 * count, *value.shape[1:]) for name, value in conditioning.told(state, [stream], 1).items()}
     scales, streams = torch.full((2 * count,), scale), [stream] * (2 * count)
     requests = [model.request(conditioning.prompt(caption), first_frames)] * (2 * count)
-    how = plan.sampler, plan.sampler_steps, streams, requests, plan.keep_sampler
+    how = plan.sampler, plan.sampler_steps, streams, requests, plan.keep_clipping
     frames = sample(model, starts, told, model.silence([scale]), scales, *how)
     return frames.reshape(2, count, *frames.shape[1:])
 

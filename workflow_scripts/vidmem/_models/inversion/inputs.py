@@ -166,6 +166,6 @@ def plain_samples(
         given = [first_frames[test] if first_frames else None for test in tests]
         told, requests = model.embed(prompts), [model.request(*pair) for pair in zip(prompts, given, strict=True)]
         scales = torch.full((len(starts),), plan.acceptance.scales[0])
-        how = plan.at_prior.sampler, plan.sampler_steps, streams, requests, plan.keep_sampler
+        how = plan.sampler, plan.sampler_steps, streams, requests, plan.keep_clipping
         parts.append(sample(model, starts, told, model.silence(plan.acceptance.scales[:1]), scales, *how))
     return np.concatenate(parts)

@@ -51,4 +51,4 @@ def _own_samples(model: InvertibleModel, plan: InversionPlan, target: Target, se
     streams = [torch_stream("ordinary", seed, target.image_id, number) for number in range(plan.acceptance.samples)]
     starts = torch.stack([torch.randn(model.shape, generator=stream) for stream in streams]).to(model.device)
     prompt, given = target.caption if plan.mode == "caption" else "", target.frames[: model.given_frames]
-    return samples_of_test(model, plan.at_prior, starts, prompt, given, plan.acceptance.scales[-1], streams)
+    return samples_of_test(model, plan, starts, prompt, given, plan.acceptance.scales[-1], streams)

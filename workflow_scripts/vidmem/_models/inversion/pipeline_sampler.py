@@ -50,7 +50,7 @@ def pipeline_samples(
     """
     made = []
     as_it_is = seeds is not None or (model.has_users_sampler and not model.pipeline.sampler_adds_noise)
-    scheduler = model.pipeline.scheduler if as_it_is else deterministic_scheduler(model, keep_clipping)
+    scheduler = _for_few_steps(model.pipeline.scheduler) if as_it_is else deterministic_scheduler(model, keep_clipping)
     seeded = requests if seeds is None else [replace(one, sample=seed) for one, seed in zip(requests, seeds, strict=True)]
     with _measuring(model, scheduler), undisturbed(model.pipeline):
         for (_, scale), group in groupby(range(len(starts)), lambda place: (id(requests[place]), scales[place])):
@@ -58,6 +58,13 @@ def pipeline_samples(
             with model.guided(scale, steps, as_it_is) as adapter:
                 made += _in_batches(model, adapter, starts[places], [seeded[place] for place in places])
     return np.concatenate(made)
+
+
+def _for_few_steps(scheduler: diffusers.SchedulerMixin) -> diffusers.SchedulerMixin:
+    """DDPM's two variances give like samples in all its steps, but in fewer steps the large one leaves noise."""
+    if isinstance(scheduler, diffusers.DDPMScheduler) and scheduler.config.variance_type.startswith("fixed_large"):
+        return type(scheduler).from_config(scheduler.config, variance_type="fixed_small")
+    return scheduler
 
 
 def deterministic_scheduler(model: InvertibleModel, keep_clipping: bool = False) -> diffusers.SchedulerMixin:

@@ -18,7 +18,7 @@ MONITORS = ("prediction", "total")
 OWN_SAMPLER = "pipeline"
 """Name of the sampler that is the pipeline's own call, with its scheduler and its kind of guidance."""
 NOISY_SAMPLER = "pipeline with noise"
-"""The same, even if it adds noise on its way. Only the prior can be tested so, because an inverted noise would be lost."""
+"""The same, even if it adds noise on its way. It serves no test, but shows what a stand-in should draw."""
 FIXED_WEIGHT = "fixed_weight"
 LEVELS, NOISES, HOPS = 10, 4, 10
 """Costs of the membership scores of an image: times and noises of its training loss, and hops to the time of SecMI."""
@@ -73,8 +73,7 @@ class InversionPlan:
         times: 'uniform' draws times uniformly and noises independently, as published; 'weighted' draws both as draws.py says.
         give_up_after: steps after which an image is given up whose best similarity lies below give_up_below; 0 for never.
         replays: number of samples drawn at the end from the found noise, and again from the prior, for people to look at.
-        keep_sampler: whether a test keeps what it can of the model's own sampler: its clipping and thresholding, and with
-            OWN_SAMPLER also the noise that it adds, as long as the prior is tested.
+        keep_clipping: whether a sampler that stands in for the model's own clips and thresholds as that does.
     """
 
     weights: WeightRule
@@ -94,17 +93,12 @@ class InversionPlan:
     give_up_after: int = 0
     give_up_below: float = 0.4
     replays: int = 0
-    keep_sampler: bool = False
-
-    @property
-    def at_prior(self) -> InversionPlan:
-        """The plan by which samples from the prior are tested."""
-        return replace(self, sampler=NOISY_SAMPLER) if self.keep_sampler and self.sampler == OWN_SAMPLER else self
+    keep_clipping: bool = False
 
 
 _SCALES = tuple(float(scale) for scale in range(1, 8))
 _SMALL = InversionPlan(
-    WeightRule(25, 1e-3), AcceptanceRule(verify=True), steps=300, batch=8, sampler_steps=20, keep_sampler=True
+    WeightRule(25, 1e-3), AcceptanceRule(verify=True), steps=300, batch=8, sampler_steps=20, keep_clipping=True
 )
 
 PRESETS = {
@@ -146,14 +140,14 @@ PRESETS = {
         sampler_steps=20,
         mode="caption",
         prior_check=True,
-        keep_sampler=True,
+        keep_clipping=True,
     ),
 }
 
 
 def with_papers_test(plan: InversionPlan) -> InversionPlan:
     """A plan that tests by similarity alone, with a plain deterministic sampler. All plans did so up to 0.7.0."""
-    return replace(plan, acceptance=replace(plan.acceptance, verify=False), keep_sampler=False)
+    return replace(plan, acceptance=replace(plan.acceptance, verify=False), keep_clipping=False)
 
 
 def configured_plan(inversion: dict, **changes: Any) -> InversionPlan:

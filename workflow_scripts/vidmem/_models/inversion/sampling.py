@@ -92,7 +92,7 @@ def samples_of_test(
     for first in range(0, len(starts), batch):
         part = starts[first : first + batch]
         own = {name: value.expand(len(part), *value.shape[1:]) for name, value in told.items()}
-        how = plan.sampler, plan.sampler_steps, streams[first : first + batch], [request] * len(part), plan.keep_sampler
+        how = plan.sampler, plan.sampler_steps, streams[first : first + batch], [request] * len(part), plan.keep_clipping
         made.append(sample(model, part, own, silence, torch.full((len(part),), scale), *how))
     return np.concatenate(made)
 

@@ -74,11 +74,11 @@ def _names(model: InvertibleModel, plan: InversionPlan) -> tuple[str, str]:
     if plan.sampler == OWN_SAMPLER:
         if model.has_users_sampler and not model.pipeline.sampler_adds_noise:
             return own, own
-        used = type(deterministic_scheduler(model, plan.keep_sampler)).__name__.removeprefix("Clipping")
+        used = type(deterministic_scheduler(model, plan.keep_clipping)).__name__.removeprefix("Clipping")
         is_own_scheduler = not model.observed.is_stochastic
     else:
         used, is_own_scheduler = plan.sampler, False
-    if model.clipping and not plan.keep_sampler and not is_own_scheduler:
+    if model.clipping and not plan.keep_clipping and not is_own_scheduler:
         return own, f"{used} without clipping"
     if model.observed.is_stochastic and model.pipeline.scheduler.config.get("stochastic_sampling"):
         return f"{own} with stochastic_sampling", used
