@@ -296,7 +296,7 @@ $defs:
   function:
     description: >-
       A function that returns the model, such as vidmem.wrap(...). The key path then names its Python file, which the jobs run.
-      A wrapped model needs no key pipeline, and guidance is 1 by default.
+      For a wrapped model, pipeline is WrappedPipeline. Its guidance is 1 by default.
     type: string
     pattern: "^[A-Za-z_][A-Za-z0-9_]*$"
   revision:

@@ -5,9 +5,9 @@ from pathlib import Path
 import pytest
 
 from refusals import refused
+from vidmem._models.named_function import call_function, files_of, split_name
 from vidmem._models.saved_files import digest_folder
 from vidmem._models.trainer_outputs import place_trainings
-from vidmem._models.wrapping.named_function import call_function, files_of, split_name
 
 
 @pytest.fixture(autouse=True)

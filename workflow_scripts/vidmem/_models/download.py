@@ -16,9 +16,9 @@ from huggingface_hub.errors import HfHubHTTPError
 from .._config.model_locations import check_place, hub_repository
 from ..errors import VidmemError
 from .fingerprint import BASE_PARTS, model_fingerprint, part_fingerprint
+from .named_function import is_code
 from .saved_files import WEIGHTS, subfolders_of, variants_of, weight_files
 from .saved_index import CLASSIC, MODULAR, OWN_BLOCKS, index_file
-from .wrapping.named_function import is_code
 
 UNUSED = ["*.bin", "*.ckpt", "*.msgpack", "*.onnx", "*.pb"]
 AT_THE_TOP = ["config.json", "scheduler_config.json", "diffusion_pytorch_model*.safetensors"]

@@ -7,9 +7,9 @@ from pathlib import Path
 
 from .._base.hashes import hash_file
 from ..errors import VidmemError
+from .named_function import is_code
 from .saved_files import check_components_here, model_files, part_files, subfolders_of
 from .saved_index import index_file
-from .wrapping.named_function import is_code
 
 PICKLES = (".bin", ".ckpt", ".pt", ".pth", ".pkl")
 BASE_PARTS = ("vae", "text_encoder", "tokenizer")

@@ -25,13 +25,13 @@ from .fine_tuning import learn_word, weights_of_part
 from .generation_spec import GenerationSpec
 from .modular.declarations import is_modular
 from .modular_limits import check_form
+from .named_function import PIPELINE, call_function
 from .networks.precision import cast_inputs, dtypes_of, is_quantized, networks_of
 from .networks.strict_loading import AGAIN, load_whole
 from .pipeline_classes import class_of, saved_class, spelling_hint
 from .saved_files import find_model, hub_cache, sentencepiece_files
 from .saved_index import index_file, listed_components
 from .schedulers import kept_settings
-from .wrapping.named_function import PIPELINE, call_function
 
 if TYPE_CHECKING:
     import diffusers

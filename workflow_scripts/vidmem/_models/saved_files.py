@@ -17,8 +17,8 @@ from typing import Any
 
 from .._config.model_locations import hub_repository, parts_of
 from ..errors import VidmemError
+from .named_function import files_of, is_code
 from .saved_index import CLASSIC, OWN_BLOCKS, Listed, index_file, listed_components
-from .wrapping.named_function import files_of, is_code
 
 WEIGHTS = ("diffusion_pytorch_model", "model")
 """Names of weight files without their suffix, in diffusers and in transformers."""

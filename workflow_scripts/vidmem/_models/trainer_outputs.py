@@ -15,9 +15,9 @@ from typing import Any, NamedTuple
 from .._config.model_locations import parts_of
 from ..errors import VidmemError
 from .experts import named_expert
+from .named_function import is_code, with_function
 from .saved_files import loading_key, loose_weights, weight_files
 from .saved_index import index_file
-from .wrapping.named_function import is_code, with_function
 
 AVERAGED = "_ema"
 """Ending of a network whose weights are averaged over the training: the network that its author would publish."""

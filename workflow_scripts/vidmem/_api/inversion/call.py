@@ -36,9 +36,9 @@ from ..._models.inversion.engine import Inverter, Target
 from ..._models.inversion.inputs import load_describer, model_around
 from ..._models.inversion.replicas import Describe, ReplicaJudge
 from ..._models.modular.classic_form import classic_view
+from ..._models.named_function import call_function, split_name
 from ..._models.networks.precision import networks_of, swaps_weights
 from ..._models.signatures import call_of
-from ..._models.wrapping.named_function import call_function, split_name
 from ..._report.inverted_items import InvertedItem, inversion_table, item_name, sampler_lines, score_text
 from ..._video.frames import fit_frames
 from ..._weights.fetch import user_weights

@@ -22,10 +22,10 @@ from ..._detection.borrowing import check_pipeline
 from ..._models.download import record_of_files
 from ..._models.inversion.adapters import InvertibleModel
 from ..._models.inversion.inputs import load_model
+from ..._models.named_function import files_of
 from ..._models.networks.precision import networks_of
 from ..._models.saved_configs import component_config
 from ..._models.saved_files import component_folder, components_of, parameter_counts, with_commits
-from ..._models.wrapping.named_function import files_of
 from ..._models.wrapping.pipelines import WrappedPipeline
 from ..._workflow.estimate.inversion_cost import needs_float32
 from ..._workflow.preflight.model_sizes import (

@@ -1,4 +1,4 @@
 """A researcher's own denoiser as a diffusers pipeline, so that everything that takes a pipeline takes it, too.
 
-Start with `wrap` in call.py. named_function.py finds the Python function that a configuration or --model names.
+Start with `wrap` in call.py.
 """

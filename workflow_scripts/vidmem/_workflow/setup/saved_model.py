@@ -14,11 +14,11 @@ from ..._config.model_locations import hub_repository
 from ..._models.families.records import official_call
 from ..._models.modular.declarations import is_modular
 from ..._models.modular.defaults import modular_defaults
+from ..._models.named_function import call_function, split_name
 from ..._models.saved_configs import component_config, per_latent
 from ..._models.saved_files import check_components_here
 from ..._models.saved_index import CLASSIC, MODULAR, index_file
 from ..._models.signatures import CONDITIONS, call_of, defaults_of, starts_from_image
-from ..._models.wrapping.named_function import call_function, split_name
 from ...errors import VidmemError
 from .usual_settings import completed_defaults, usual_settings
 

@@ -14,10 +14,10 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ..._base.logs import LOGGER
-from ..._base.machine.faults import raise_if_machine_fault
-from ..._base.text import on_one_line
-from ...errors import VidmemError
+from .._base.logs import LOGGER
+from .._base.machine.faults import raise_if_machine_fault
+from .._base.text import on_one_line
+from ..errors import VidmemError
 
 PIPELINE = "WrappedPipeline"
 """The key `pipeline` of such a model. Which class the function returns shows only when it runs."""
