@@ -6,12 +6,12 @@ from typing import TYPE_CHECKING
 
 import numpy as np
 import torch
+from PIL import Image
 
 from ...errors import VidmemError
 
 if TYPE_CHECKING:
     from diffusers.utils import BaseOutput
-    from PIL import Image
 
 WHERE = "models.<name>.pipeline"
 LATENTS = "a model that returns latents cannot be audited: there is nothing to look at"
@@ -60,7 +60,7 @@ def _array(pictures: np.ndarray | torch.Tensor | Image.Image | list | tuple) -> 
     """Turn an array, a tensor, an image or a list of them into float32; uint8 is scaled to 0..1."""
     if isinstance(pictures, (list, tuple)):
         return np.stack([_array(picture) for picture in pictures])
-    if getattr(pictures, "mode", None) == "L":
+    if isinstance(pictures, Image.Image) and pictures.mode == "L":
         pictures = pictures.convert("RGB")
     values = pictures.float().cpu().numpy() if isinstance(pictures, torch.Tensor) else np.asarray(pictures)
     return values.astype(np.float32) / 255 if values.dtype == np.uint8 else values.astype(np.float32)

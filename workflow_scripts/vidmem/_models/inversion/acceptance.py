@@ -101,6 +101,6 @@ def accept(
             np.logical_and.at(holds, (image, scale), are_copies(image, noise, scale))
         first[image[noise == 0], scale[noise == 0]] = found[noise == 0]
         np.add.at(calls, image, cost[scale])
-    passed = holds.any(1)
+    passed = np.asarray(holds.any(1))
     best = np.where(holds | ~passed[:, None], lowest, -np.inf)
     return Acceptance(passed, best.max(1), first.max(1), best.argmax(1), calls)

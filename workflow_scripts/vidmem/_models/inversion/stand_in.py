@@ -61,8 +61,8 @@ def check_sampler(
     scale, as_usual = max(plan.acceptance.scales), replace(plan, sampler=NOISY_SAMPLER, sampler_steps=_own_steps(model, plan))
     with frozen(model.pipeline):
         usual, tested = (samples_of_test(model, one, starts, prompt, first_frames, scale, streams) for one in (as_usual, plan))
-    descriptors = (np.asarray(describe(clips[:, model.frames // 2]), np.float64) for clips in (usual, tested))
-    return SamplerChoice(own, used, are_alike(*descriptors, seed))
+    one, other = (np.asarray(describe(clips[:, model.frames // 2]), np.float64) for clips in (usual, tested))
+    return SamplerChoice(own, used, are_alike(one, other, seed))
 
 
 def _names(model: InvertibleModel, plan: InversionPlan) -> tuple[str, str]:

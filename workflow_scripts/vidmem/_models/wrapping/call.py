@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from contextlib import suppress
 from numbers import Integral
+from typing import Any
 
 import torch
 
@@ -123,7 +124,7 @@ def _latent_shape(autoencoder: Autoencoder | None, shape: tuple[int, ...], devic
 
 def _try_once(pipeline: WrappedPipeline) -> None:
     """Denoise a batch in one step, and let the user's sampler draw. A batch of two shows a network that takes only one t."""
-    first: int | list[str] = 2
+    first: Any = 2  # samples, or their captions
     if pipeline.conditioner is not None:
         pipeline.trial_prompts = _trial_prompts(pipeline.conditioner)
         first = [(pipeline.trial_prompts or [""])[0]] * 2
