@@ -129,10 +129,16 @@ def test_chance_is_measured_on_sixty_clips_that_nobody_chose_by_their_scores():
 
 def test_inversion_tells_ten_duplicated_images_from_ten_held_out_ones():
     rows = pd.read_csv(TABLES.parent / "paper/invmm_detection.csv").set_index("method")
-    assert rows.index.tolist() == ["invmm", "magnitude", "loss"]
+    assert rows.index.tolist() == ["invmm", "loss"]
     assert (rows[["n_positive", "n_negative"]] == 10).all(axis=None)
     assert rows.loc["invmm", "auc_low"] > 0.5
     assert (table("invmm_images").query("split == 'heldout'")["n_replicated"] == 0).all()
+
+
+def test_inversion_replicates_images_that_ordinary_samples_rarely_show():
+    replicated = table("invmm_images").query("n_replicated > 0")
+    assert len(replicated) >= 3
+    assert (replicated["n_shown"] / replicated["n_ordinary"]).max() < 0.2
 
 
 def detection(name, **chosen):

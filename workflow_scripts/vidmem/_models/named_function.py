@@ -1,14 +1,16 @@
 """A model that a Python function of the user returns, named as in `--model my_model.py:load`.
 
-Only `call_function` runs the file. The rest reads it, and imports no torch, because the workflow asks before its first job.
+Only `call_function` and `describe_function` run the file. The rest reads it, and imports no torch, because the workflow asks before its first job.
 """
 
 from __future__ import annotations
 
 import ast
 import importlib.util
+import json
 import os
 import re
+import subprocess
 import sys
 from collections.abc import Mapping
 from pathlib import Path
@@ -158,3 +160,23 @@ def call_function(file: Path, function: str) -> Any:
     if not callable(pipeline) or not hasattr(pipeline, "components"):
         raise VidmemError("a function that returns vidmem.wrap(...) or a diffusers pipeline", type(pipeline).__name__, where)
     return pipeline
+
+
+def describe_function(file: str, function: str) -> tuple[str, list[str], dict[str, Any]]:
+    """The class of the pipeline that a function returns, the parameters of its call, and its usual settings.
+
+    They come from another process, because the one that plans an audit does not load torch.
+
+    Raises:
+        VidmemError: see call_function.
+    """
+    places = [str(Path(__file__).parents[2]), *filter(None, [os.environ.get("PYTHONPATH")])]
+    command = [sys.executable, "-P", "-m", f"{__package__}.wrapping.loaded_settings", file, function]
+    ended = subprocess.run(command, capture_output=True, text=True, env=os.environ | {"PYTHONPATH": os.pathsep.join(places)})
+    if ended.returncode:
+        got = ended.stderr.strip()[-300:] or f"exit status {ended.returncode}"
+        raise VidmemError("a function that returns a model", got, f"{file}:{function}")
+    found = json.loads(ended.stdout.splitlines()[-1])
+    if "error" in found:
+        raise VidmemError(*found["error"])
+    return found["pipeline"], found["call"], found["settings"]

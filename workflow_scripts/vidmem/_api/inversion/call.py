@@ -140,7 +140,7 @@ def invert(
     Args:
         items: images or videos, in any form that `scan` takes as training data. A .txt beside a file is its caption.
         model: a saved diffusers pipeline, as a folder or a repository of the hub; or a loaded one, which stays as it is,
-            such as one of `wrap`; or 'FILE.py:FUNCTION' for a function that returns one.
+            such as one of `wrap`; or a Python file and its function that returns one, as --model takes them.
         held_out: items of the same kind that the model never saw. Their scores are the baseline.
         adapter: a LoRA or another adapter of a saved model, or several.
         size, frames, fps: (height, width) in pixels, length and rate in Hz of what is inverted. By default the model's own.

@@ -26,6 +26,7 @@ from ..._models.named_function import files_of
 from ..._models.networks.precision import networks_of
 from ..._models.saved_configs import component_config
 from ..._models.saved_files import component_folder, components_of, parameter_counts, with_commits
+from ..._models.wrapping.loaded_settings import loaded_settings
 from ..._models.wrapping.pipelines import WrappedPipeline
 from ..._workflow.estimate.inversion_cost import needs_float32
 from ..._workflow.preflight.model_sizes import (
@@ -36,7 +37,6 @@ from ..._workflow.preflight.model_sizes import (
     check_saved_size,
 )
 from ..._workflow.setup.folder_options import OF_MODEL
-from ..._workflow.setup.loaded_model import loaded_settings
 from ..._workflow.setup.saved_model import first_frame_of, model_entry, settings_of_model
 from ...errors import VidmemError
 from .options import Options

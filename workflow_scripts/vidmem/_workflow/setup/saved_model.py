@@ -14,18 +14,16 @@ from ..._config.model_locations import hub_repository
 from ..._models.families.records import official_call
 from ..._models.modular.declarations import is_modular
 from ..._models.modular.defaults import modular_defaults
-from ..._models.named_function import call_function, split_name
+from ..._models.named_function import describe_function, split_name
 from ..._models.saved_configs import component_config, per_latent
 from ..._models.saved_files import check_components_here
 from ..._models.saved_index import CLASSIC, MODULAR, index_file
 from ..._models.signatures import CONDITIONS, call_of, defaults_of, starts_from_image
+from ..._models.usual_settings import completed_defaults, usual_settings
 from ...errors import VidmemError
-from .usual_settings import completed_defaults, usual_settings
 
 PROMPTS, SAMPLES, UNPROMPTED = 200, 2, 100
 """Most training captions that become prompts, samples of each, and samples of a model that takes no prompt."""
-_Found = tuple[str, Collection[str], dict[str, Any]]
-"""The class of a pipeline, the parameters of its call, and its usual_settings."""
 
 
 def model_entry(given: argparse.Namespace, results: Path) -> dict[str, Any]:
@@ -38,8 +36,9 @@ def model_entry(given: argparse.Namespace, results: Path) -> dict[str, Any]:
     def placed(path: str) -> str:
         return path if hub_repository(path) else relative(path, results)
 
+    call: Collection[str]
     if named := split_name(given.model):
-        pipeline, call, found = _of_function(*named)
+        pipeline, call, found = describe_function(*named)
         found |= {"path": relative(named[0], results), "function": named[1]}
     else:
         pipeline, call, found = _of_files(given.model)
@@ -61,7 +60,8 @@ def model_entry(given: argparse.Namespace, results: Path) -> dict[str, Any]:
     return entry | {key: value for key, value in found.items() if value is not None}
 
 
-def _of_files(model: str) -> _Found:
+def _of_files(model: str) -> tuple[str, Collection[str], dict[str, Any]]:
+    """The class of a saved pipeline, the parameters of its call, and its usual settings."""
     folder = settings_of_model(model)
     index = read_object(index_file(folder))
     pipeline = index.get("_class_name")
@@ -77,15 +77,6 @@ def _of_files(model: str) -> _Found:
     found = usual_settings(pipeline, call, _defaults(pipeline, index), index, network, per_latent(folder)[0])
     official = official_call({"pipeline": pipeline, "path": str(folder)})
     return pipeline, call, found | {key: official[key] for key in found if key in official}
-
-
-def _of_function(file: str, function: str) -> _Found:
-    """Only the model itself tells its size, so the function runs now, and again in the jobs."""
-    from ..._models.modular.classic_form import classic_view
-    from .loaded_model import loaded_settings
-
-    pipeline = classic_view(call_function(Path(file), function))
-    return type(pipeline).__name__, *loaded_settings(pipeline)
 
 
 def first_frame_of(pipeline: str, call: Collection[str]) -> str | None:

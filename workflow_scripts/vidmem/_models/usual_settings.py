@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from ..._models.signatures import FRAMES, RATES, configured_scale, defaults_of
+from .signatures import FRAMES, RATES, configured_scale, defaults_of
 
 NATIVE_HZ = {"Wan": 16, "HunyuanVideo": 24, "SkyReels": 24, "Mochi": 30, "Cosmos2_5": 16}
 """Beginning of the name of a pipeline whose call takes no rate -> rate of its videos, from diffusers' examples."""
