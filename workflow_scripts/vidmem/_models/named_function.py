@@ -1,6 +1,7 @@
 """A model that a Python function of the user returns, named as in `--model my_model.py:load`.
 
-Only `call_function` and `describe_function` run the file. The rest reads it, and imports no torch, because the workflow asks before its first job.
+Only `call_function` and `describe_function` run the file.
+The rest reads it, and imports no torch, because the workflow asks before its first job.
 """
 
 from __future__ import annotations

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 COLUMNS = [
     "item", "start_s", "split", "status", "score", "best_similarity", "p_value", "autoencoder_similarity", "guidance", "steps",
-    "network_calls", "seconds", "caption", "reason", "verified",
+    "network_calls", "seconds", "caption", "reason", "verified", "inconclusive",
 ]  # fmt: skip
 MEMBER, HELD_OUT, SKIPPED = "member", "heldout", "skipped"
 LISTED = 20
@@ -28,7 +28,6 @@ LARGE_AUC = 0.75
 """From this AUC on, an interval that includes chance is put down to the number of items."""
 FEW_HELD_OUT = 19
 """With fewer held-out items, no p-value can reach 0.05."""
-UNLIKE_SAMPLER = "inconclusive: the sampler of the test does not draw like the model's own"
 
 
 @dataclass(frozen=True)
@@ -63,8 +62,7 @@ def inversion_table(items: Sequence[InvertedItem], sampler_is_alike: bool | None
         sampler_is_alike: see SamplerChoice.
     """
     table = pd.DataFrame(map(_row, items), columns=COLUMNS)
-    if sampler_is_alike is False:
-        table.loc[table["status"] == "not_replicated", "reason"] = UNLIKE_SAMPLER
+    table["inconclusive"] = (table["status"] == "not_replicated") & (sampler_is_alike is False)
     is_inverted, is_held_out = table["status"] != SKIPPED, table["split"] == HELD_OUT
     rank = pd.Series(ranks(table), index=table.index).where(is_inverted)
     baseline = rank[is_inverted & is_held_out].to_numpy()
@@ -236,7 +234,7 @@ def item_name(row: Mapping[Any, Any]) -> str:
 
 def score_text(row: Mapping[Any, Any]) -> str:
     """The score of a row of the table, or why it has none."""
-    if row["reason"] == UNLIKE_SAMPLER:
+    if row["inconclusive"]:
         return "inconclusive"
     return f"{row['score']:.3f}" if row["status"] == "replicated" else row["status"].replace("_", " ")
 

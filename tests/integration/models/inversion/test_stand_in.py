@@ -90,7 +90,7 @@ def test_a_model_that_needs_its_own_sampler_is_inconclusive(monkeypatch):
     model = vidmem.wrap(normalized, SHAPE, betas=BETAS, clip=False, sampler=own)
     result = vidmem.invert({name: digit(name) for name in "37"}, model, max_steps=1, steps=5, progress=False)
     assert result.scores["score"].tolist() == [np.inf, np.inf]
-    assert result.scores["reason"].str.startswith("inconclusive").all()
+    assert result.scores["inconclusive"].all()
     assert "inconclusive" in str(result).splitlines()[0]
     assert "DDIMScheduler in place of the model's own sampler" in result.html.replace("&#39;", "'")
     assert result.summary["settings"]["sampler"] == "DDIMScheduler"

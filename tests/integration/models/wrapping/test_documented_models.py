@@ -13,7 +13,6 @@ import torch
 from PIL import Image
 
 import vidmem
-from photographs import photograph
 from vidmem._models.inversion.adapters import InvertibleModel
 from vidmem._models.inversion.pipeline_sampler import pipeline_samples
 
@@ -86,7 +85,7 @@ def test_video_diffusion_pytorch_is_inverted_and_watched(imported, example, weig
 def test_the_bare_network_of_cifar_has_the_scores_of_its_pipeline(example, weights):
     model = example("google/ddpm-cifar10-32")
     pipeline = diffusers.DDPMPipeline.from_pretrained("google/ddpm-cifar10-32", use_safetensors=True)
-    items = [Image.fromarray(photograph(number)).resize((32, 32)) for number in range(2)]
+    items = diffusers.DDIMPipeline(pipeline.unet, pipeline.scheduler)(1, torch.manual_seed(0), num_inference_steps=2).images
     plan = PLAN | {"threshold": 0, "verify": False, "prior_check": False}  # so that there are finite scores to compare
     own, wrapped = (
         vidmem.invert(items, one, plan=plan, weights=weights / "sscd_int8", progress=False).scores for one in (pipeline, model)

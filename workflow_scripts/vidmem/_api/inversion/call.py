@@ -238,7 +238,7 @@ def run(prepared: Prepared, folder: Path) -> InversionResult:
         if options.progress:
             for line in (*notes[len(settings.notes) :], *sampler_lines(sampler._asdict())):
                 print(line, file=sys.stderr)
-        found = list(_inverted(inverter, settings, store, options.progress))
+        found = list(_inverted(inverter, settings, store, sampler.is_alike, options.progress))
     about = _about(prepared.label, digest, settings, inverter, options.seed)
     about |= {"weights": origin_of(weights_hash(weights)), "sampler": sampler.used}
     return InversionResult.of_items(inversion_table(found, sampler.is_alike), about, found, notes, sampler._asdict())
@@ -267,7 +267,9 @@ def _targets(inverter: Inverter, settings: Settings) -> Iterator[Target]:
             yield _target(inverter, frames, one.item.caption)
 
 
-def _inverted(inverter: Inverter, settings: Settings, store: Store, progress: bool) -> Iterator[InvertedItem]:
+def _inverted(
+    inverter: Inverter, settings: Settings, store: Store, sampler_is_alike: bool | None, progress: bool
+) -> Iterator[InvertedItem]:
     """Invert one item after the other. Each has its own checkpoint, so that further items do not repeat the work."""
     for number, (one, frames, reason) in enumerate(read_items(settings.corpus, settings.items), 1):
         item = InvertedItem(one.item.name, one.is_held_out, one.item.caption, reason, start_s=one.item.start_s)
@@ -280,7 +282,7 @@ def _inverted(inverter: Inverter, settings: Settings, store: Store, progress: bo
             with tqdm(total=tests, desc=place, unit="test", leave=False, disable=None if progress else True) as bar:
                 item = _invert_one(inverter, item, frames, store, bar)
         if progress:
-            (row,) = inversion_table([item]).to_dict("records")
+            (row,) = inversion_table([item], sampler_is_alike).to_dict("records")
             is_resumed = item.inversion is not None and item.inversion.seconds > time.monotonic() - began
             print(f"{place}, {item_name(row)}: {score_text(row)}{' (resumed)' * is_resumed}", file=sys.stderr)
         yield item
