@@ -172,7 +172,7 @@ def test_an_auc_of_inversions_says_what_it_rests_on(held_out, cell):
 @pytest.mark.parametrize(("high", "has_interval"), [(0.3, True), (np.nan, False)])
 def test_parentheses_are_explained_only_if_there_are_some(high, has_interval):
     row = {"model": "m", "descriptor": "p", "image_id": "a (1)", "copies": 4, "n_replicated": 2, "n_seeds": 2}
-    row |= {"score": 0.2, "score_low": 0.1, "score_high": high, "best_similarity": 0.6}
+    row |= {"score": 0.2, "score_low": 0.1, "score_high": high, "best_similarity": 0.6, "n_shown": 1, "n_ordinary": 48}
     assert ("Parentheses" in printed("invmm_images", pd.DataFrame([row]), 0.95).note) == has_interval
 
 
@@ -214,7 +214,7 @@ def test_full_tables_with_long_names_fit_the_page(tmp_path):
 def test_small_inversion_scores_keep_their_digits():
     table = pd.DataFrame({"model": "m", "descriptor": "p", "image_id": ["a", "b"], "copies": [4, 0], "seed": 0, "steps": 9,
                           "status": ["replicated", "not_replicated"], "score": [0.000142, np.inf],
-                          "best_similarity": 0.5})  # fmt: skip
+                          "best_similarity": 0.5, "verified": [True, None], "n_shown": 0, "n_ordinary": 48})  # fmt: skip
     shown = printed("invmm_scores", table, 0.95).table[["Copies in training", "Status", "InvMM"]]
     assert shown.to_numpy().tolist() == [["4", "replicated", "0.00014"], ["held out", "not replicated", "infinite"]]
 

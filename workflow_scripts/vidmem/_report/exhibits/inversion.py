@@ -178,7 +178,7 @@ def _sample_row(row: Any, replays: np.ndarray, frames: np.ndarray, caption: str)
     found = f"InvMM {row.score:.2g}" if np.isfinite(row.score) else f"{term(row.status)}, best SSCD {row.best_similarity:.2f}"
     seen = f"{row.copies}x in training" if row.copies else "held out"
     if pd.notna(getattr(row, "n_ordinary", None)):
-        seen += f", in {row.n_shown} of {row.n_ordinary} samples"
+        seen += f", {row.n_shown}/{row.n_ordinary} samples"
     middle = replays.shape[2] // 2
     return {
         "target": frames[len(frames) // 2], "found": replays[0, :, middle], "prior": replays[1, :, middle],

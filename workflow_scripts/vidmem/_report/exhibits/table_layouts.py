@@ -181,7 +181,7 @@ LAYOUTS = {
     "invmm_scores": Layout(
         {**_INVERTED, "Seed": "seed", "Status": (term, "status"), "InvMM": (_invmm, "score"), "Best SSCD": "best_similarity",
          "Steps": "steps", "Replica verifies": (_verifies, "verified"), **_ORDINARY},
-        _INVMM, "the inversion diverged before its first check",
+        _INVMM, "there is no replica, or the inversion diverged before its first check",
     ),
     "invmm_images": Layout(
         {**_INVERTED, "Seeds that replicated it": (counted, "n_replicated", "n_seeds"),
