@@ -48,11 +48,13 @@ def test_the_same_key_in_two_files_is_an_override(project, run):
 
 def test_the_default_audit_works_in_another_folder(project, run, tmp_path):
     """From the checkout and from elsewhere; the paths of config.yaml hold from the folder that it lies in."""
-    folder, record = project(), "results/default/models/text.json"
+    folder, record = project(), "results/default/models/pixels.json"
     for start, words in ((folder, ()), (tmp_path, ("--snakefile", f"{folder}/Snakefile"))):
         other = tmp_path / f"of-{start.name}"
         run(start, *words, "--directory", str(other), "--cores", "1", "--", record)
-        assert (other / json.loads((other / record).read_text())["path"]).samefile(folder / "reference_models/text-to-image")
+        assert (other / json.loads((other / record).read_text())["path"]).samefile(
+            folder / "reference_models/unconditional-image"
+        )
 
 
 def test_all_mistakes_in_lists_are_told_before_the_first_job(project, run):
