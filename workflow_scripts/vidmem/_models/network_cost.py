@@ -53,7 +53,7 @@ def network_cost(config: Mapping[str, Any], parameters: int, latent_pixels: int,
     if levels := config.get("block_out_channels"):
         saved = UNET_SAVED * latent_pixels * levels[0]
         return NetworkCost(UNET_OPERATIONS * parameters * latent_pixels, saved, 0, saved / UNET_BLOCKS, swapped, UNET_BLOCKS)
-    tokens = latent_pixels / _patch_pixels(config)
+    tokens = latent_pixels / patch_pixels(config)
     layers = (config.get("num_layers") or 1) + (config.get("num_single_layers") or 0)
     heads = (config.get("num_attention_heads") or 0) * (config.get("attention_head_dim") or 0)
     width = heads or math.sqrt(parameters / layers / 12)
@@ -63,7 +63,7 @@ def network_cost(config: Mapping[str, Any], parameters: int, latent_pixels: int,
     return NetworkCost(operations, layers * layer, layers * tokens * width, recomputed, swapped, layers)
 
 
-def _patch_pixels(config: Mapping[str, Any]) -> int:
+def patch_pixels(config: Mapping[str, Any]) -> int:
     """Latent pixels in one token."""
     patch = config.get("patch_size") or 1
     if not isinstance(patch, int):
