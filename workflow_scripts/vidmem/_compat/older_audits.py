@@ -461,6 +461,13 @@ def with_other_weights(now: Mapping[str, Any], before: Mapping[str, Any]) -> tup
     return {**before, "models": models}, f"the weights of SSCD differ ({hashes}), and so do the scores, a little"
 
 
+def device_note(now: Mapping[str, Any], before: Mapping[str, Any]) -> str:
+    """A note for the gate if only one audit ran the default network on a GPU; else ''. Up to 0.7.0, none on a cluster did."""
+    if len({any(preset.startswith("sscd-288-gpu") for preset in _networks(verdict)) for verdict in (now, before)}) == 1:
+        return ""
+    return "only one audit computed its descriptors on a GPU (sscd-288-gpu), so the scores differ a little"
+
+
 def _has_first_pass(model: Mapping[str, Any]) -> bool:
     return "first_pass" in model.get("coverage", {})
 
