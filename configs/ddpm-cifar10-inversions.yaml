@@ -2,7 +2,6 @@
 # ../data/cifar10-repeated/pictures.csv lists twelve training images; its column copies counts their near-duplicates in training.
 run: ddpm-cifar10-inversions
 preset: standard
-sample_shards: 2
 
 corpora:
   repeated:

@@ -2,7 +2,6 @@
 # It needs CIFAR-10 as Parquet with an image column, as on the Hub: train.parquet and test.parquet in ../data/cifar10.
 run: ddpm-cifar10
 preset: standard
-shards: 2
 
 corpora:
   cifar10:

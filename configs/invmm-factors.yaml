@@ -4,7 +4,6 @@
 run: invmm-factors
 preset: standard
 seed: 0
-shards: 2
 
 corpora:
   default:

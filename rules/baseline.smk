@@ -53,7 +53,7 @@ rule search_negatives:
     priority: FOR_CONTENT
     conda:
         DESCRIPTOR_ENVIRONMENT
-    threads: threads_of("search_negatives", share_of_cores(2 * len(audit.sample_shards), audit.descriptor_gpus))
+    threads: threads_of("search_negatives", share_of_cores(2 * len(audit.sample_shards)))
     resources:
         **resources_of("search_negatives"),
     params:

@@ -64,7 +64,7 @@ rule calibrate:
     priority: FOR_VERDICT
     conda:
         DESCRIPTOR_ENVIRONMENT if audit.whole else "../envs/search-cpu.yaml"
-    threads: threads_of(CALIBRATION_RULE, share_of_cores(2, WHOLE_GPUS))
+    threads: threads_of(CALIBRATION_RULE, share_of_cores(2))
     resources:
         **resources_of(CALIBRATION_RULE),
     params:

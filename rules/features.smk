@@ -30,7 +30,7 @@ rule describe_frames:
     priority: by_set(FOR_CONTENT)
     conda:
         DESCRIPTOR_ENVIRONMENT
-    threads: threads_of("describe_frames", share_of_cores(gpus=audit.descriptor_gpus))
+    threads: threads_of("describe_frames", share_of_cores())
     resources:
         **resources_of("describe_frames"),
     params:
@@ -77,7 +77,7 @@ rule describe_regions:
     priority: by_set(FOR_VERDICT)
     conda:
         DESCRIPTOR_ENVIRONMENT
-    threads: threads_of("describe_regions", share_of_cores(gpus=audit.descriptor_gpus))
+    threads: threads_of("describe_regions", share_of_cores())
     resources:
         **resources_of("describe_regions"),
     params:
@@ -110,7 +110,7 @@ rule compute_flow:
     conda:
         FLOW_ENVIRONMENT
     # Whole videos: the corpus and the samples at once.
-    threads: threads_of(FLOW_RULE, share_of_cores(windows_or_whole(1, 2) * config["shards"], gpus=len(audit.flow_weights)))
+    threads: threads_of(FLOW_RULE, share_of_cores(windows_or_whole(1, 2) * config["shards"]))
     resources:
         **resources_of(FLOW_RULE),
     params:
@@ -172,7 +172,7 @@ rule read_features:
     priority: FOR_CONTENT
     conda:
         FEATURE_ENVIRONMENT
-    threads: threads_of("read_features", share_of_cores(gpus=audit.descriptor_gpus))
+    threads: threads_of("read_features", share_of_cores())
     resources:
         **resources_of("read_features"),
     params:
@@ -205,7 +205,7 @@ rule read_videos:
     priority: FOR_CONTENT
     conda:
         DESCRIPTOR_ENVIRONMENT
-    threads: threads_of("read_videos", share_of_cores(gpus=audit.descriptor_gpus))
+    threads: threads_of("read_videos", share_of_cores())
     resources:
         **resources_of("read_videos"),
     params:

@@ -59,7 +59,7 @@ rule read_generated:
     priority: FOR_CONTENT
     conda:
         windows_or_whole("../envs/media.yaml", DESCRIPTOR_ENVIRONMENT)
-    threads: threads_of(SAMPLE_RULE, windows_or_whole(1, share_of_cores(len(audit.sample_shards), WHOLE_GPUS)))
+    threads: threads_of(SAMPLE_RULE, windows_or_whole(1, share_of_cores(len(audit.sample_shards))))
     resources:
         **resources_of(SAMPLE_RULE),
     params:

@@ -24,7 +24,7 @@ rule choose_pairs:
     priority: FOR_VERDICT if audit.only_pairs else 0
     conda:
         windows_or_whole("../envs/media.yaml", DESCRIPTOR_ENVIRONMENT)
-    threads: threads_of("choose_pairs", windows_or_whole(1, share_of_cores(2, WHOLE_GPUS)))
+    threads: threads_of("choose_pairs", windows_or_whole(1, share_of_cores(2)))
     resources:
         **resources_of("choose_pairs"),
     params:

@@ -21,7 +21,7 @@ rule sharpen_regions:
     priority: by_set(FOR_VERDICT)
     conda:
         TORCH_ENVIRONMENT if audit.descriptor_gpus else "../envs/media.yaml"
-    threads: threads_of("sharpen_regions", share_of_cores(len(audit.sample_shards), audit.descriptor_gpus))
+    threads: threads_of("sharpen_regions", share_of_cores(len(audit.sample_shards)))
     resources:
         **resources_of("sharpen_regions"),
     params:

@@ -28,7 +28,7 @@ rule search_content:
     conda:
         "../envs/search-gpu.yaml" if WHOLE_GPUS else SEARCH_ENVIRONMENT
     # Content and motion are looked up at once.
-    threads: threads_of(SEARCH_RULE, share_of_cores(2 * len(audit.sample_shards), WHOLE_GPUS))
+    threads: threads_of(SEARCH_RULE, share_of_cores(2 * len(audit.sample_shards)))
     resources:
         **resources_of(SEARCH_RULE),
     params:

@@ -93,7 +93,7 @@ rule search_controls:
     priority: FOR_VERDICT
     conda:
         DESCRIPTOR_ENVIRONMENT
-    threads: threads_of("search_controls", share_of_cores(len(audit.sample_shards), WHOLE_GPUS))
+    threads: threads_of("search_controls", share_of_cores(len(audit.sample_shards)))
     resources:
         **resources_of("search_controls"),
     params:

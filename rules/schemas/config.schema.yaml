@@ -62,7 +62,9 @@ properties:
     default: 2
   sample_shards:
     expert: true
-    description: Shards of samples, controls, inversions, searches and the index. null means the most of a corpus, up to 16.
+    description: >-
+      Shards of samples, controls, inversions, searches and the index. null means the most of a corpus, up to 16. Unless shards is
+      stated, a model on GPUs gets more (docs/reference/gpus.md).
     type: [integer, "null"]
     minimum: 1
     maximum: 4096
@@ -115,8 +117,8 @@ properties:
   gpus:
     expert: true
     description: >-
-      With all, a new audit uses at least one shard per GPU and computes descriptors there (sscd-288-gpu). Later runs keep
-      this layout.
+      With all, a new audit also computes descriptors on its GPUs (sscd-288-gpu), with a shard for each unless shards is stated.
+      Later runs keep this layout.
     enum: [all]
   motion: {$ref: sections/motion.yaml}
   regions: {$ref: sections/regions.yaml}

@@ -3,6 +3,7 @@
 import re
 from collections import Counter
 
+import pytest
 import yaml
 
 from sized_audits import films, sized
@@ -46,3 +47,27 @@ def test_the_jobs_of_a_module_ask_for_what_they_need(project, run, monkeypatch):
         assert (threads, int(resources["mem_mb"]), int(resources["runtime"])) == expected, rule
         place = ("gpu", "a100") if rule == "generate_clips" else ("cpu", None)
         assert (resources["slurm_partition"], resources.get("gpu_model")) == place, rule
+
+
+@pytest.mark.parametrize(("options", "shards", "gpus_for_sscd"), [
+    ("--cores 32 --resources gpu=4", 16, 4),
+    ("--workflow-profile profiles/slurm --resources gpu=4", 16, 4),
+    pytest.param("--workflow-profile profiles/slurm", 16, 1, marks=pytest.mark.slow),
+    ("--cores 32 --resources gpu=4 --config shards=2", 2, 2),
+])  # fmt: skip
+def test_an_audit_of_the_command_has_work_for_every_gpu(project, run, options, shards, gpus_for_sscd):
+    folder = project()
+    stated = films(200, shards=1, gpus="all")
+    stated["estimate"]["seconds"] = {"mine": 1}
+    (folder / "results/sized").mkdir()
+    (folder / "results/sized/audit.yaml").write_text(yaml.safe_dump(stated))
+    machine = {} if "slurm" in options else {"VIDMEM_PRETEND_GPUS": "4"}
+    call = ("-n", "--quiet", "host", "--configfile", "results/sized/audit.yaml", *options.split(), "--", "content")
+    text = run(folder, *call, **machine).text
+    jobs = re.findall(r"^rule (\w+):\n((?: .*\n)+)", text, re.MULTILINE)
+    on_gpus = [(rule, job) for rule, job in jobs if pairs(job, "resources").get("gpu") == "1"]
+    counts = Counter(rule for rule, _ in on_gpus)
+    assert (counts["generate_clips"], counts["read_videos"]) == (shards, gpus_for_sscd)
+    assert text.count("Loading mine on ") == 1
+    if machine:
+        assert max(int(re.search(r"threads: (\d+)", job)[1]) for _, job in on_gpus) * gpus_for_sscd == 32

@@ -91,7 +91,9 @@ $defs:
       trust_remote_code: {expert: true, $ref: "#/$defs/trust_remote_code"}
       offload:
         expert: true
-        description: CPU offloading of whole networks (model) or single layers (sequential). Both need a GPU and accelerate.
+        description: >-
+          CPU offloading of whole networks (model) or single layers (sequential). Both need a GPU. Without this key, a job
+          offloads only if the model does not fit its GPU.
         enum: [none, model, sequential]
         default: none
       vae:

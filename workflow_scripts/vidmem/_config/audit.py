@@ -16,7 +16,7 @@ from .._compat.formats import measured
 from .coverage import has_only_pairs, is_whole, searched_corpora
 from .first_pass import stored_estimator, stored_preset
 from .schema import Config
-from .sharding import SHARDING, CorpusSize, sharding_of
+from .sharding import FITTED, SHARDING, CorpusSize, sharding_of
 
 FEATURES = {"content": "descriptors", "motion": "flows", "regions": "regions"}
 """Kind of memorization -> name of the feature files that measure it."""
@@ -459,7 +459,7 @@ def audited_keys(config: Config) -> Config:
     Hints, the cache, and what find and gate are asked for, are left out. So is the place of the file that --weights names,
     because results state the hash of their weights.
     """
-    left_out = ("estimate", "obtain", "clip", "clip_levels", "against", "cache", SHARDING)
+    left_out = ("estimate", "obtain", "clip", "clip_levels", "against", "cache", SHARDING, FITTED)
     audited = {key: value for key, value in config.items() if key not in left_out}
     return audited | {"weights": {name: given for name, given in config["weights"].items() if name != "descriptors"}}
 

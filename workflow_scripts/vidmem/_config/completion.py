@@ -24,6 +24,16 @@ BACKGROUND_GRID = 16
 MOST_SAMPLE_SHARDS = 16
 
 
+def check_schema(config: Config, schema: Config) -> None:
+    """Raise VidmemError for the deepest key or value that the schema refuses."""
+    from jsonschema import Draft202012Validator
+
+    check_keys(config, "")
+    errors = sorted(Draft202012Validator(schema).iter_errors(config), key=lambda error: (-len(error.path), str(error.path)))
+    if errors:
+        raise explain_violation(errors[0])
+
+
 def complete_config(
     config: Config,
     schema: Config,
@@ -44,13 +54,8 @@ def complete_config(
     Raises:
         VidmemError: names the key path, what was expected and what was found.
     """
-    from jsonschema import Draft202012Validator
-
     config = deepcopy(dict(config))
-    check_keys(config, "")
-    errors = sorted(Draft202012Validator(schema).iter_errors(config), key=lambda error: (-len(error.path), str(error.path)))
-    if errors:
-        raise explain_violation(errors[0])
+    check_schema(config, schema)
     stated = deepcopy(config)
     config = over_preset(_preset_of(config, schema), config)
     if not config.setdefault("models", {}) and "duplicates" not in config and not config.get("inversions"):

@@ -41,6 +41,8 @@ def configurations(words: Sequence[str]) -> list[Path]:
     return [path for path in map(Path, named or ["config.yaml"]) if path.is_file()]
 
 
+TOLD_LOADING = "VIDMEM_TOLD_LOADING"
+"""Variable by which the command tells the workflow that it has said how the model of --model is loaded."""
 COPY_FOR_FOLDERS = ".vidmem-folders.json"
 """Ending of a temporary copy of the configuration of folders. A dry run of it must have the same targets."""
 

@@ -12,6 +12,8 @@ from typing import Any, NamedTuple
 from .schema import Config
 
 SHARDING = "sharding"
+FITTED = "fitted"
+"""Another such key: the names of the models whose jobs choose an offload for their GPU."""
 MINIATURE = "VIDMEM_MINIATURE"
 """Variable by which an estimate gives its dry run fewer shards: keys of the configuration, as JSON."""
 
@@ -93,8 +95,13 @@ def sharding_of(config: Config, corpus: str) -> Sharding:
     return Sharding(config["shards"])
 
 
+def models_to_fit(stated: Config) -> list[str]:
+    """The value of FITTED, from a checked configuration without its defaults."""
+    return [name for kind in ("models", "inversions") for name, keys in stated.get(kind, {}).items() if "offload" not in keys]
+
+
 def without_sharding(config: Config) -> Config:
     """A completed configuration as a user could write it. The workflow finds the same sharding for it again."""
     is_stated = all(sharding_of(config, corpus).origin == "stated" for corpus in config["corpora"])
-    derived = {SHARDING} if is_stated else {SHARDING, "shards"}
+    derived = {SHARDING, FITTED} if is_stated else {SHARDING, FITTED, "shards"}
     return {key: value for key, value in config.items() if key not in derived}

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import os
 import sys
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -13,12 +13,13 @@ from typing import Any
 from ..._base.machine.gpu_driver import visible_gpus
 from ..._compat.conversions import find_conversions, read_object
 from ..._compat.paper_runs import keep_released_protocol, protocol_of
-from ..._compat.settings import translate
-from ..._config.completion import complete_config, conversion_of, preset_notices
+from ..._compat.settings import section, translate
+from ..._config.completion import MOST_SAMPLE_SHARDS, complete_config, conversion_of, preset_notices
 from ..._config.coverage import has_only_pairs, why_not_whole
+from ..._config.first_look import is_of_folders
 from ..._config.paths import Origin, keep_typed, resolve_paths
 from ..._config.schema import Config, load_schema
-from ..._config.sharding import MINIATURE
+from ..._config.sharding import FITTED, MINIATURE, models_to_fit
 from ..._config.strict_yaml import read_strictly
 from ..._config.typed_settings import type_settings
 from ..._datasets.listing_files import KEPT_LISTS
@@ -26,11 +27,13 @@ from ..._models.families.records import family_pipelines, official_call
 from ..._models.trainer_outputs import loose_notices, place_trainings
 from ...errors import VidmemError
 from ..setup import sides
-from ..sizing.gpus import spread
+from ..setup.user_edits import edits_of
+from ..sizing.gpus import NO_GPUS, spread
+from ..sizing.requests import GPU_KEYS
 from ..sizing.sharding import shard_audit
 from ..snakemake_internals.directives import refusing
 from ..snakemake_internals.invocation import Invocation
-from .job_sizes import allowed_gpus
+from .job_sizes import gpus_of_run
 
 WHAT_TO_COPY = "copy vidmem's configs/your-model.yaml and fill it in"
 """The profiles say the same of the empty file that snakedeploy leaves, which Snakemake refuses before it reads our rules."""
@@ -105,7 +108,8 @@ def settle_config(config: Config, invocation: Invocation, home: Path) -> StartNo
     schema = load_schema(home / "rules/schemas/config.schema.yaml", names)
     keep_typed(config, invocation.config_words, ("clip", "clip_levels", "against", "collection", "unseen"))
     type_settings(config, invocation.config_values, schema)
-    notices = resolve_paths(config, [*given, Origin(None, invocation.config_values)], Path.cwd())
+    origins = [*given, Origin(None, invocation.config_values)]
+    notices = resolve_paths(config, origins, Path.cwd())
     notices += translate(config)
 
     notes = StartNotes(str(config.get("run")))
@@ -113,7 +117,8 @@ def settle_config(config: Config, invocation: Invocation, home: Path) -> StartNo
     kept_protocol = keep_released_protocol(config, notes.protocol)
     trainings = place_trainings(config, {} if is_main else read_object(notes.file("checkpoints")))
     notes.checkpoints = trainings.patterns
-    notes.gpus = spread(config, lambda: _usable_gpus(invocation))
+    is_minimum = _has_shards_of_command(origins)
+    notes.gpus = spread(config, lambda: _gpus_to_fill(config, invocation, is_minimum))
     if is_main:
         notes.tell_once([*notices, *trainings.notices])
 
@@ -133,7 +138,9 @@ def settle_config(config: Config, invocation: Invocation, home: Path) -> StartNo
         notes.folder_keys = read_object(notes.file("folders"))
     sides.add_keys(completed, notes.folder_keys)
     find_conversions(completed, [origin.content for origin in given], conversion_of)
-    shard_audit(completed, config, notes.gpus, is_job=not is_main)
+    available = gpus_of_run(completed, invocation) if is_main else NO_GPUS
+    shard_audit(completed, config, notes.gpus, is_job=not is_main, available=available, is_minimum=is_minimum)
+    completed[FITTED] = models_to_fit(config)
     completed |= json.loads(os.environ.get(MINIATURE) or "{}")
 
     config.clear()
@@ -158,15 +165,36 @@ def _read_files(invocation: Invocation, home: Path) -> list[Origin]:
     return [Origin(Path(file).absolute(), read_strictly(Path(file)) or {}) for file in invocation.configfiles()]
 
 
-def _usable_gpus(invocation: Invocation) -> int:
-    """Number of the GPUs of this machine that the run may use, on which torch computes, and that have free memory."""
+def _has_shards_of_command(origins: Sequence[Origin]) -> bool:
+    """Whether the key `shards` is the one that the command wrote for some folders, and no wish of the user."""
+    file = next((origin.file for origin in reversed(origins) if "shards" in origin.content), None)
+    return file is not None and is_of_folders(file) and ("shards",) not in edits_of(file)
+
+
+def _gpus_to_fill(config: Config, invocation: Invocation, is_minimum: bool) -> int:
+    """Number of the GPUs that `gpus: all` stands for in a new audit; no more than the shards that the user states."""
     from ..._base.machine.devices import hide_unusable_or_full
 
-    if not invocation.is_main_process or not invocation.is_local:
+    if not invocation.is_main_process:
         return 0
-    if visible_gpus() and (fault := hide_unusable_or_full()):
+    has_own_torch = not invocation.is_for_cluster and not invocation.deploys_software
+    if has_own_torch and visible_gpus() and (fault := hide_unusable_or_full()):
         tell([f"This audit is laid out without a GPU that is here, because {fault}"])
-    return allowed_gpus(invocation)
+    count, on_cluster = gpus_of_run(config, invocation)
+    if on_cluster:
+        count = min(max(1, count), MOST_SAMPLE_SHARDS) if _any_rule_gets_gpus(config, invocation) else 0
+    stated = config.get("shards")
+    return min(count, stated) if isinstance(stated, int) and not is_minimum else count
+
+
+def _any_rule_gets_gpus(config: Config, invocation: Invocation) -> bool:
+    """Whether a cluster would give a GPU to any rule that asks. An audit of folders must also run on one without GPUs."""
+    if not GPU_KEYS.keys().isdisjoint(invocation.default_resources()):
+        return True
+    if any(own.keys() & {"slurm_partition", "gpu", "gres"} for own in invocation.rule_settings().values()):
+        return False  # the profile leads single rules to their GPUs, and the usual partition may have none
+    generates = any(section(config, "models", name).get("kind") == "diffusers" for name in section(config, "models"))
+    return generates or bool(invocation.gpu_limit)
 
 
 def _export_cache(cache: Config) -> None:

@@ -104,12 +104,12 @@ class Run:
             words += ["--configfile", *(relative(path, start) for path in invocation.given_configfiles)]
         if invocation.config_words:
             words += ["--config", *invocation.config_words]
-        if self.config.get("gpus") == "all" and invocation.gpu_limit is not None:  # the first run shards the audit by it
+        if invocation.gpu_limit is not None:  # the first run shards the audit by it
             words += ["--resources", f"gpu={invocation.gpu_limit}"]
         return as_typed([*words, "--cores", cores])
 
     def cluster_options(self) -> str:
-        """The options of this call that send jobs to a cluster; '' if they run here, and while the rules are read."""
+        """The options of this call that send jobs to a cluster; '' if they run here."""
         words = [part for word in sys.argv for part in word.split("=", 1)]
         given = [pair for pair in pairwise(words) if pair[0] in ("--profile", "--workflow-profile", "--executor", "--jobs")]
         return as_typed([word for pair in given for word in pair]) if self.invocation.is_for_cluster else ""

@@ -11,8 +11,7 @@ from .context import Run
 
 def may_get_gpu(run: Run) -> bool:
     """Whether a job may get a GPU. The nodes of a cluster may have some although this machine has none."""
-    on_this_machine = run.invocation.is_local and not run.invocation.is_cluster_job
-    return run.config["device"] != "cpu" and (not on_this_machine or bool(visible_gpus()))
+    return run.config["device"] != "cpu" and (run.invocation.is_for_cluster or bool(visible_gpus()))
 
 
 def search_settings(run: Run) -> Config:

@@ -7,15 +7,23 @@ from typing import Any
 
 from ..._base.machine.gpu_driver import visible_gpus
 from ..._config.audit import Audit
+from ..._config.schema import Config
 from ..sizing.costs import CostModel, Wildcards
+from ..sizing.gpus import NO_GPUS, Gpus
 from ..sizing.requests import Requests
+from ..sizing.table import costs_of
 from ..snakemake_internals.invocation import Invocation
 
 
-def allowed_gpus(invocation: Invocation) -> int:
-    """Number of the GPUs of this machine that the run may use."""
+def gpus_of_run(config: Config, invocation: Invocation) -> Gpus:
+    """The GPUs that a run may use: those of this machine or of a cluster, as far as --resources gpu=N allows."""
+    limit = invocation.gpu_limit
+    if config.get("device") in ("cpu", "mps") or limit == 0:
+        return NO_GPUS
+    if invocation.is_for_cluster:
+        return Gpus(limit or 0, on_cluster=True)
     present = len(visible_gpus())
-    return present if invocation.gpu_limit is None else min(present, invocation.gpu_limit)
+    return Gpus(min(present, limit or present))
 
 
 class JobSizes:
@@ -26,6 +34,8 @@ class JobSizes:
         self._invocation = invocation
         costs = CostModel(audit, own_environments=invocation.deploys_software)
         self._requests = Requests(costs, invocation.default_resources())
+        most_jobs = max(len(audit.shards), len(audit.sample_shards) * len([*audit.models, *audit.inversions]))
+        self._busy_gpus = min(gpus_of_run(audit.config, invocation).number, most_jobs)
 
     def resources_of(self, rule: str) -> dict[str, int | str | Callable[..., int]]:
         """GPUs, memory and time of a rule's jobs."""
@@ -35,21 +45,22 @@ class JobSizes:
         """Threads of a rule's jobs: on a cluster those that their work needs, and else `locally`.
 
         Without `locally`, a job gets the same here as on a cluster, as far as --cores allows.
+        A job that holds a GPU of this machine gets that GPU's share of the cores instead, so that no other GPU waits for one.
         """
 
         def threads(wildcards: Wildcards) -> int:
-            return locally if locally and not self._invocation.is_for_cluster else self._requests.threads(rule, wildcards)
+            if self._invocation.is_for_cluster:
+                return self._requests.threads(rule, wildcards)
+            if self._busy_gpus and self._requests.model.holds_gpu(rule):
+                # A diffusion model needs no decoders, so it leaves half of the share to the jobs without a GPU.
+                return self.share_of_cores(self._busy_gpus * (2 if "model" in costs_of(rule).gpu else 1))
+            return locally or self._requests.threads(rule, wildcards)
 
         return threads
 
-    def share_of_cores(self, jobs: int | None = None, gpus: int = 0) -> int:
-        """Threads of each of `jobs` jobs that fill the machine together; by default there is one job for each shard.
-
-        Jobs that decode for a network on a GPU state their `gpus`. Only one of them runs on each GPU, so fewer share the cores.
-        """
+    def share_of_cores(self, jobs: int | None = None) -> int:
+        """Threads of each of `jobs` jobs that fill the machine together; by default there is one job for each shard."""
         at_once = self._config["shards"] if jobs is None else jobs
-        if gpus and self._config["device"] in ("auto", "cuda") and (allowed := allowed_gpus(self._invocation)):
-            at_once = min(at_once, allowed // gpus)
         return max(1, (self._invocation.cores or 1) // max(1, at_once))
 
     def site(self, wildcards: Wildcards) -> dict[str, Any]:

@@ -18,6 +18,8 @@ from .table import cost_table, costs_of
 Wildcards = Mapping[str, str]
 LONGEST_CPU_JOB_S = 4 * 3600
 """A job gets more threads until it ends within this time on a slow core."""
+LONGEST_GPU_WAIT_S = 120
+"""A job that holds a GPU also gets more threads until its CPU work is shorter than this, or than the work of its GPU."""
 LARGEST_PIXEL_MODEL = 64
 """Side in pixels up to which a model is taken to have no autoencoder."""
 PIXEL_MODEL_FACTOR = 10
@@ -124,8 +126,11 @@ class CostModel:
         threads, most = costs_of(rule).threads
         if costs_of(rule).scans and self.is_large(rule, wildcards):
             return most
-        slow_s = _seconds(self.job_terms(rule, wildcards), "cpu") * cost_table()["margins"]["cpu"]
-        while threads < most and slow_s / threads > LONGEST_CPU_JOB_S:
+        terms = self.job_terms(rule, wildcards)
+        longest_s = LONGEST_CPU_JOB_S / cost_table()["margins"]["cpu"]
+        if self._on_gpu(rule):
+            longest_s = min(longest_s, max(LONGEST_GPU_WAIT_S, _seconds(terms, "cuda")))
+        while threads < most and _seconds(terms, "cpu") / threads > longest_s:
             threads = min(most, 2 * threads)
         return threads
 
@@ -208,7 +213,7 @@ class CostModel:
         }
         uses = self._on_gpu(rule)
         on_gpu = {}
-        if uses & {"descriptors", "pairs"}:
+        if uses & {"descriptors", "pairs", "baseline"}:
             on_gpu["describe"] = on_gpu["refine"] = 1 / self.gpu_rates["descriptors_per_s"]
         if "flow" in uses:
             on_gpu["flow"] = 1 / self.gpu_rates["flows_per_s"]

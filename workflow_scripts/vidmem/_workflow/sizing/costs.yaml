@@ -165,7 +165,7 @@ rules:
      memory_mb: &scan_mb {job: 1000, threads * shard_keyframes: 0.0016, corpus_clips: 1.5e-4}}
   choose_excerpts: {wildcard: corpus, when: [whole], seconds: *table_s, memory_mb: *table_mb}
   search_negatives:
-    {wildcard: corpus, split: part, when: [whole], gpu: [descriptors], threads: [4, 6], min_mb: 3000,
+    {wildcard: corpus, split: part, when: [whole], gpu: [baseline], threads: [4, 6], min_mb: 3000,
      seconds: {job: 0.3, queries: 0.31, queries * large: 1.6, queries * refined_frames * refine: 1,
                queries * corpus_keyframes * compare_content: 55, corpus_keyframes * load_content: 5},
      memory_mb: *scan_mb}
@@ -177,7 +177,7 @@ rules:
 
   # Pairs. Each sample has two.
   choose_pairs:
-    {wildcard: set, sets: *samples, when: [paired], gpu: [pairs], threads: [1, 4], min_mb: 3000,
+    {wildcard: set, sets: *samples, when: [paired], gpu: [pairs], threads: [1, 8], min_mb: 3000,
      seconds: {job: 0.5, corpus_clips: 3.0e-5, corpus_keyframes * load_content: 1, queries * whole: 0.34,
                queries * whole * refined_frames * refine: 2, pairs * only_pairs * refine: 1,
                paired_frames * only_pairs: 0.01, paired_frames * only_pairs * refine: 1},
@@ -211,12 +211,12 @@ rules:
 
   # Calibration.
   search_controls:
-    {wildcard: corpus, sets: [controls], split: part, when: [large], gpu: [descriptors], threads: [4, 8], min_mb: 3000,
+    {wildcard: corpus, sets: [controls], split: part, when: [large], threads: [4, 8], min_mb: 3000,
      seconds: {job: 1.0, queries: 0.57, queries * refined_frames * refine: 1, corpus_pairs: 9.0e-7,
                query_keyframes * corpus_keyframes * compare_content: 1, corpus_keyframes * load_content: 1},
      memory_mb: {job: 1000, threads * shard_keyframes: 0.001, shard_pairs: 0.0012}}
   calibrate_videos:
-    {wildcard: corpus, sets: [controls], when: [whole], gpu: [descriptors], threads: [4, 8], min_mb: 4000,
+    {wildcard: corpus, sets: [controls], when: [whole], gpu: [baseline], threads: [4, 8], min_mb: 4000,
      seconds: {job: 1.7, corpus_clips: 5.0e-5, queries * not large: 0.57, queries * refined_frames * not large * refine: 1,
                query_keyframes * corpus_keyframes * not large * compare_content: 1,
                query_pairs * corpus_pairs * motion_variants * scans_motion * compare_motion: 1, corpus_pairs * large: 9.0e-7},

@@ -8,7 +8,7 @@ from __future__ import annotations
 import importlib.metadata
 import re
 from collections.abc import Callable, Mapping, MutableMapping
-from typing import Any
+from typing import Any, NamedTuple
 
 from ..._config.audit import Audit
 from ..._models.saved_files import find_model, hub_cache, least_memory, parameter_counts
@@ -18,6 +18,21 @@ from .stored import read_record, record_file
 
 MOST, CODE_BYTES = 2048, 96
 """Limits of FAISS on a GPU: neighbours and lists of a query, and bytes of a code."""
+
+
+class Gpus(NamedTuple):
+    """The GPUs that a run may use.
+
+    Attributes:
+        number: how many at once. On a cluster, 0 means that the run states no limit.
+        on_cluster: whether jobs get them from a cluster.
+    """
+
+    number: int = 0
+    on_cluster: bool = False
+
+
+NO_GPUS = Gpus()
 
 
 def spread(config: MutableMapping[str, Any], given: Callable[[], int]) -> int:
@@ -51,6 +66,8 @@ def gpu_uses(audit: Audit, own_environments: bool) -> set[str]:
         "training": True,
         "descriptors": audit.descriptor_gpus,
         "pairs": audit.descriptor_gpus and audit.whole,  # windows have all their descriptors already
+        # In a large corpus, these jobs scan for hours and describe only a frame for each query.
+        "baseline": audit.descriptor_gpus and not any(map(audit.is_large, audit.audited)),
         "flow": audit.flow_weights,
         "search": searches,
         "index": has_index,

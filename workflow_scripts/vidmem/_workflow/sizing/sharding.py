@@ -13,6 +13,8 @@ from ..._config.first_pass import has_first_pass
 from ..._config.schema import Config
 from ..._config.sharding import SHARDING, CorpusSize, Sharding
 from .costs import LONGEST_CPU_JOB_S, CostModel
+from .gpus import NO_GPUS, Gpus
+from .model_shards import shards_for_models
 from .quantities import pooled_descriptors, size_of_files
 from .stored import MAX_SHARDS, read_record, shards_of_files, update_record
 from .table import cost_table
@@ -32,14 +34,23 @@ REGROWTH = 2
 """A corpus gets new slices and blocks when it has grown by this factor. Their jobs must then run again anyway."""
 
 
-def shard_audit(config: Config, stated: Mapping[str, Any], gpus: int = 0, is_job: bool = False) -> None:
+def shard_audit(
+    config: Config,
+    stated: Mapping[str, Any],
+    gpus: int = 0,
+    is_job: bool = False,
+    available: Gpus = NO_GPUS,
+    is_minimum: bool = False,
+) -> None:
     """Set the keys `sharding`, `shards` (the most of any corpus) and `sample_shards`.
 
     Args:
         config: a completed configuration; changed in place.
         stated: the same before its defaults were filled in.
-        gpus: number of GPUs that should each get a shard.
+        gpus: number of GPUs that should each get a shard, by `gpus: all`.
         is_job: whether this is the process of a job. It takes what the start of its run has recorded.
+        available: the GPUs of this run. They decide the shards that are neither stated nor stored.
+        is_minimum: whether it was the command that stated `shards`, for a small corpus. A model may then get more.
     """
     record = read_record(config)
     recorded = {name: Sharding.from_keys(keys) for name, keys in record.get("corpora", {}).items()}
@@ -48,12 +59,20 @@ def shard_audit(config: Config, stated: Mapping[str, Any], gpus: int = 0, is_job
         return
     audit = Audit(config)
     fewest = max(config["shards"], gpus)
-    corpora = {name: _shard_corpus(audit, name, fewest, "shards" in stated, recorded.get(name)) for name in config["corpora"]}
-    sample_shards = stated.get("sample_shards")
-    if not sample_shards and "shards" not in stated:
-        sample_shards = _stored_sample_shards(audit, record, corpora, fewest)
-    most = max(corpus.shards for corpus in corpora.values())
-    sample_shards = sample_shards or max(min(most, MOST_SAMPLE_SHARDS), gpus)
+    readers = available.number if audit.descriptor_gpus or audit.flow_weights else 0
+    corpora = {
+        name: _shard_corpus(audit, name, fewest, readers, "shards" in stated, recorded.get(name)) for name in config["corpora"]
+    }
+    usual = max(min(max(corpus.shards for corpus in corpora.values()), MOST_SAMPLE_SHARDS), gpus)
+    _set_keys(config, corpora, usual)
+    if stated.get("sample_shards"):
+        sample_shards = stated["sample_shards"]
+    elif "shards" in stated and not (is_minimum and audit.loaded):
+        sample_shards = usual
+    else:
+        likely = (record.get("sample_shards") or fewest) if is_minimum else fewest
+        stored = _stored_sample_shards(audit, record, corpora, likely)
+        sample_shards = stored or max(usual, shards_for_models(Audit(config), available))
     _set_keys(config, corpora, sample_shards)
     audit = Audit(config)
     corpora |= {name: _cut_scans(audit, name, corpora[name], recorded.get(name)) for name in audit.audited}
@@ -81,7 +100,8 @@ def _set_keys(config: Config, corpora: Mapping[str, Sharding], sample_shards: in
     config["sample_shards"] = sample_shards
 
 
-def _shard_corpus(audit: Audit, name: str, fewest: int, is_stated: bool, recorded: Sharding | None) -> Sharding:
+def _shard_corpus(audit: Audit, name: str, fewest: int, readers: int, is_stated: bool, recorded: Sharding | None) -> Sharding:
+    """`readers` is the number of GPUs that can extract features of a new corpus at once."""
     from .measuring import measure_corpus, measure_samples  # a job does without the readers of lists
 
     size = measure_corpus(audit.config, name)
@@ -95,7 +115,7 @@ def _shard_corpus(audit: Audit, name: str, fewest: int, is_stated: bool, recorde
     needed = max(fewest, shards_by_size(audit, name, size))
     stored = _stored_shards(Path(audit.root, "data", f"corpus-{name}"), recorded, fewest)
     if not stored:
-        return corpus._replace(shards=needed, origin="size")
+        return corpus._replace(shards=max(needed, readers), origin="size")
     if recorded and recorded.fractions != fractions:
         # Another part reuses the features of the last. With a multiple of its shards, each job finds them in one file.
         stored *= min(math.ceil(needed / stored), MAX_SHARDS // stored)

@@ -9,10 +9,12 @@ from __future__ import annotations
 import logging
 import os
 import re
+import sys
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
+from ..._config.executor import submits_jobs
 from .names import Names
 from .versions import require
 
@@ -62,6 +64,7 @@ class Invocation:
         self.config_values: dict[str, Any] = workflow.config_settings.config
         self.cores: int | None = workflow.resource_settings.cores
         self.nodes: int | None = workflow.resource_settings.nodes
+        self._names_cluster = self.nodes is not None and submits_jobs(sys.argv)
         gpus = workflow.resource_settings.resources.get("gpu")
         gpus = getattr(gpus, "value", gpus)  # the command line gives an object, the API a number
         self.gpu_limit = None if gpus is None else int(gpus)
@@ -91,8 +94,8 @@ class Invocation:
 
     @property
     def is_for_cluster(self) -> bool:
-        """Whether the jobs run on a cluster. A dry run hides the executor, but only a cluster needs --jobs."""
-        return self.is_cluster_job or not self.is_local or (self.executor == "dryrun" and self.nodes is not None)
+        """Whether the jobs run on a cluster. This is also known while the rules are read, and in a dry run."""
+        return self.is_cluster_job or not self.is_local or self._names_cluster
 
     @property
     def targets(self) -> set[str]:

@@ -1,0 +1,82 @@
+"""Tell a user's edits of a configuration from what the command wrote, by a copy that lies beside the file."""
+
+from __future__ import annotations
+
+import json
+import sys
+from collections.abc import Iterable, Mapping
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from ..._config.schema import Config
+from ..._config.strict_yaml import read_strictly
+
+WRITTEN = ".written.yaml"
+Key = tuple[str, ...]
+"""A key with those above it, such as ('models', 'mine', 'guidance')."""
+
+
+def edits_of(file: Path) -> dict[Key, Any]:
+    """The values that the user has changed or added. None are known of a file that a release up to 0.7.0 wrote."""
+    written = _read(file.with_name(WRITTEN))
+    return _changed(_read(file), written) if written else {}
+
+
+def set_values(settings: Config, values: Mapping[Key, Any]) -> None:
+    """Set keys at any depth, in place."""
+    for (*sections, name), value in values.items():
+        inner = settings
+        for section in sections:
+            if not isinstance(inner.get(section), dict):
+                inner[section] = {}
+            inner = inner[section]
+        inner[name] = value
+
+
+def save_configuration(file: Path, settings: Config) -> None:
+    """Write a configuration. Name the user's edits that it keeps, and each value that it replaces and that may be one."""
+    stored = _read(file)
+    written = _read(file.with_name(WRITTEN))
+    new = _flat(settings)
+    kept = {key: value for key, value in edits_of(file).items() if key in new and new[key] == value}
+    if kept:
+        told = ", ".join(f"{'.'.join(key)}: {_shown(kept, key)}" for key in kept)
+        print(f"Your edits of {file} still hold: {told}. Delete them there to undo them.", file=sys.stderr)
+    # Whoever set a key of a model that generates here, another value may cost its samples.
+    of_models = [key for key in stored if stored.get((*key[:2], "kind")) == "diffusers"]
+    deleted = [key for key in written if key not in stored] if stored else []
+    _name_replaced(file, [*_changed(stored, written), *deleted, *of_models], stored, new)
+    own: Config = {}
+    set_values(own, {key: value for key, value in new.items() if key not in kept})
+    file.parent.mkdir(parents=True, exist_ok=True)
+    file.write_text(yaml.safe_dump(settings, sort_keys=False), encoding="utf-8")
+    file.with_name(WRITTEN).write_text(yaml.safe_dump(own, sort_keys=False), encoding="utf-8")
+
+
+def _name_replaced(file: Path, keys: Iterable[Key], stored: Mapping[Key, Any], new: Mapping[Key, Any]) -> None:
+    if replaced := [key for key in dict.fromkeys(keys) if stored.get(key) != new.get(key)]:
+        told = "; ".join(f"{'.'.join(key)} was {_shown(stored, key)} and is {_shown(new, key)}" for key in replaced)
+        print(f"This command changes {file}: {told}.", file=sys.stderr)
+
+
+def _shown(values: Mapping[Key, Any], key: Key) -> str:
+    return json.dumps(values[key], default=str) if key in values else "not set"
+
+
+def _changed(values: Mapping[Key, Any], earlier: Mapping[Key, Any]) -> dict[Key, Any]:
+    return {key: value for key, value in values.items() if key not in earlier or earlier[key] != value}
+
+
+def _read(file: Path) -> dict[Key, Any]:
+    return _flat(read_strictly(file) or {}) if file.is_file() else {}
+
+
+def _flat(settings: Mapping[str, Any], above: Key = ()) -> dict[Key, Any]:
+    """The values at all depths. A list is one value."""
+    values: dict[Key, Any] = {}
+    for name, value in settings.items():
+        key = (*above, str(name))
+        values |= _flat(value, key) if value and isinstance(value, dict) else {key: value}
+    return values
