@@ -3,7 +3,7 @@
 import os
 from pathlib import Path
 
-from vidmem._base.machine.devices import claim_device
+from vidmem._workflow.estimate.fitted_models import claim_for_models
 
 
 def collection(inputs, params, config: dict, device, threads: int, destination: Path) -> int:
@@ -33,7 +33,7 @@ if "snakemake" in globals():
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
     os.environ.setdefault("HF_HUB_OFFLINE", "1")
     config = snakemake.config
-    claimed = claim_device(config["device"], snakemake.resources.get("gpu", 0))
+    claimed = claim_for_models(snakemake)
     target = Path("results", config["run"], "collection.json")
     status = collection(snakemake.input, snakemake.params, config, claimed, snakemake.threads, target)
     save_status(snakemake.log[0], status)

@@ -4,7 +4,8 @@ import json
 import os
 from pathlib import Path
 
-from vidmem._base.machine.devices import claim_for_generation, torch_device
+from vidmem._base.machine.devices import torch_device
+from vidmem._workflow.estimate.fitted_models import claim_for_models
 
 
 def generate_clips(inputs, params, models: dict, corpora: dict, model: str, shard: int, device, threads: int, output) -> None:
@@ -48,7 +49,7 @@ if "snakemake" in globals():
 
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
     os.environ.setdefault("HF_HUB_OFFLINE", "1")
-    claimed = claim_for_generation(snakemake.config["device"], snakemake.resources.get("gpu", 0))
+    claimed = claim_for_models(snakemake, snakemake.wildcards.model, only_generates=True)
     generate_clips(
         snakemake.input,
         snakemake.params,

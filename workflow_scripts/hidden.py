@@ -3,7 +3,7 @@
 import os
 from pathlib import Path
 
-from vidmem._base.machine.devices import claim_device
+from vidmem._workflow.estimate.fitted_models import claim_for_models
 
 
 def hidden(inputs, config: dict, device, threads: int, destination: Path) -> None:
@@ -30,5 +30,5 @@ if "snakemake" in globals():
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
     os.environ.setdefault("HF_HUB_OFFLINE", "1")
     config = snakemake.config
-    claimed = claim_device(config["device"], snakemake.resources.get("gpu", 0))
+    claimed = claim_for_models(snakemake)
     hidden(snakemake.input, config, claimed, snakemake.threads, Path("results", config["run"], "hidden"))

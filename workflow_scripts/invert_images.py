@@ -3,7 +3,7 @@
 import os
 from pathlib import Path
 
-from vidmem._base.machine.devices import claim_device
+from vidmem._workflow.estimate.fitted_models import claim_for_models
 
 
 def invert_images(
@@ -45,6 +45,7 @@ if "snakemake" in globals():
 
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
     os.environ.setdefault("HF_HUB_OFFLINE", "1")
+    claimed = claim_for_models(snakemake, snakemake.wildcards.inversion)
     invert_images(
         snakemake.input,
         snakemake.params,
@@ -54,7 +55,7 @@ if "snakemake" in globals():
         snakemake.config["inversions"][snakemake.wildcards.inversion]["slots"],
         snakemake.wildcards.inversion,
         int(snakemake.wildcards.shard),
-        claim_device(snakemake.config["device"], snakemake.resources.get("gpu", 0)),
+        claimed,
         snakemake.threads,
         snakemake.output,
         snakemake.config["inversions"][snakemake.wildcards.inversion].get("offload", "none"),  # it changes no result

@@ -4,7 +4,8 @@ import json
 import os
 from pathlib import Path
 
-from vidmem._base.machine.devices import claim_device, torch_device
+from vidmem._base.machine.devices import torch_device
+from vidmem._workflow.estimate.fitted_models import claim_for_models
 
 
 def mitigate_clips(inputs, params, machine: dict, name: str, shard: int, device, threads: int, output) -> None:
@@ -48,7 +49,7 @@ if "snakemake" in globals():
 
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
     os.environ.setdefault("HF_HUB_OFFLINE", "1")
-    claimed = claim_device(snakemake.config["device"], snakemake.resources.get("gpu", 0))
+    claimed = claim_for_models(snakemake, snakemake.params.mitigation["model"])
     mitigate_clips(
         snakemake.input,
         snakemake.params,

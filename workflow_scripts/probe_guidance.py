@@ -3,7 +3,8 @@
 import os
 from pathlib import Path
 
-from vidmem._base.machine.devices import claim_device, torch_device
+from vidmem._base.machine.devices import torch_device
+from vidmem._workflow.estimate.fitted_models import claim_for_models
 
 
 def probe_guidance(
@@ -41,7 +42,7 @@ if "snakemake" in globals():
 
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
     os.environ.setdefault("HF_HUB_OFFLINE", "1")
-    claimed = claim_device(snakemake.config["device"], snakemake.resources.get("gpu", 0))
+    claimed = claim_for_models(snakemake, snakemake.wildcards.model)
     probe_guidance(
         snakemake.input,
         snakemake.params,

@@ -2,7 +2,7 @@
 
 import os
 
-from vidmem._base.machine.devices import claim_device
+from vidmem._workflow.estimate.fitted_models import claim_for_models
 
 
 def probe_model(inputs, params, corpora: dict, name: str, device, threads: int, output, offload: str = "none") -> None:
@@ -60,13 +60,14 @@ if "snakemake" in globals():
 
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
     os.environ.setdefault("HF_HUB_OFFLINE", "1")
+    claimed = claim_for_models(snakemake, snakemake.wildcards.inversion)
     # The corpora are no parameter of the rule, because the clip tables show whether their footage changed.
     probe_model(
         snakemake.input,
         snakemake.params,
         snakemake.config["corpora"],
         snakemake.wildcards.inversion,
-        claim_device(snakemake.config["device"], snakemake.resources.get("gpu", 0)),
+        claimed,
         snakemake.threads,
         snakemake.output,
         snakemake.config["inversions"][snakemake.wildcards.inversion].get("offload", "none"),  # it changes no result

@@ -4,7 +4,8 @@ import os
 from pathlib import Path
 from typing import Any
 
-from vidmem._base.machine.devices import claim_for_generation, torch_device
+from vidmem._base.machine.devices import torch_device
+from vidmem._workflow.estimate.fitted_models import claim_for_models
 
 
 def trial(records: list[str], config: dict, device: str, threads: int, destination: Path) -> int:
@@ -31,6 +32,6 @@ if "snakemake" in globals():
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
     os.environ.setdefault("HF_HUB_OFFLINE", "1")
     config = snakemake.config
-    device = torch_device(claim_for_generation(config["device"], snakemake.resources.get("gpu", 0)))
+    device = torch_device(claim_for_models(snakemake, only_generates=True))
     page = Path("results", config["run"], "trial")
     save_status(snakemake.log[0], trial(snakemake.input.records, config, device, snakemake.threads, page))

@@ -26,7 +26,7 @@ from .._base.code_location import workflow_folder
 from .._base.levels import SIDE_AXES, SIDE_OPTIONS, option_text
 from .._base.machine.faults import MachineError
 from .._base.machine.system import WINDOWS, as_typed, relative
-from .._config.first_look import BRIEF, VERBOSE, is_of_folders
+from .._config.first_look import BRIEF, TOLD_LOADING, VERBOSE, is_of_folders
 from .._config.strict_yaml import read_strictly
 from .._follow.stopping import Stop
 from .._workflow.outdated_verdict import OUTDATED
@@ -104,6 +104,8 @@ def _run(given: Namespace) -> int:
     command = [sys.executable, *program, *call]
     environment = {"PYTHONUTF8": "1"} if WINDOWS else {}  # Snakemake reads rules and writes logs in the system's encoding
     environment |= os.environ | {BRIEF: "" if shown else "1", VERBOSE: "1" * given.verbose}
+    if getattr(given, "model", None):
+        environment[TOLD_LOADING] = "1"
     status = run_snakemake(command, environment, stdout=2 if as_json else None)
     if status or dry or given.command == "gate":
         return status
@@ -326,13 +328,14 @@ def _is_target(word: str) -> bool:
 
 def _with_labels(given: Namespace, file: Path) -> list[str]:
     """The setting that --labels stands for. A configuration that the command has written keeps it in place of that."""
-    import yaml
-
     from .._workflow.setup.folder_audit import checked_labels, labels_section
+    from .._workflow.setup.user_edits import save_configuration
 
     if is_of_folders(file):
-        stored = {key: value for key, value in read_strictly(file).items() if key != "labels"}
-        file.write_text(yaml.safe_dump(stored | labels_section(given, {}, file), sort_keys=False), encoding="utf-8")
+        stored = read_strictly(file)
+        settings = {key: value for key, value in stored.items() if key != "labels"} | labels_section(given, {}, file)
+        if settings != stored:
+            save_configuration(file, settings)
         return []
     if given.labels == "none":
         raise VidmemError("a file of labels", "none", "--labels", f"delete the key labels of {file}")

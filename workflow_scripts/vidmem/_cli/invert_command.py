@@ -9,69 +9,47 @@ import tempfile
 import warnings
 from dataclasses import asdict
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
-import yaml
-
-from .._api.inversion.options import OFFLOADS, Options
+from .._api.inversion.options import Options
 from .._base.machine.installed import require
-from .._workflow.setup.folder_options import COUNT, OF_MODEL, POSITIVE, READING
+from .._workflow.setup.folder_options import COUNT, OF_MODEL, PROMPTING, READING, SETTINGS
+from ..errors import VidmemError
 
 if TYPE_CHECKING:
     from .._api.inversion.call import Prepared
 
-
-def _setting(text: str) -> tuple[str, Any]:
-    key, equals, value = text.partition("=")
-    try:
-        if equals:
-            return key, yaml.safe_load(value)
-    except yaml.YAMLError:
-        pass
-    raise argparse.ArgumentTypeError(f"expected KEY=VALUE, got {text}")
+OWN_HELP = {
+    "steps": "denoising steps of a sample; default: the pipeline's, up to 20",
+    "frames": "default: the pipeline's, or fewer if most videos are shorter",
+    "fps": "at which videos are read; default: the model's",
+    "dtype": "default: bfloat16 where float32 is too large or too slow, and is not needed",
+}
+"""Options of OF_MODEL whose default is another one in an inversion."""
 
 
 def add_invert_options(parser: argparse.ArgumentParser) -> None:
     """Give a parser the arguments of `vidmem invert`."""
     parser.add_argument("items", metavar="ITEMS", help="a video, an image, or a folder or list of them, with their captions")
     parser.add_argument("--model", required=True, metavar="FOLDER_OR_REPO", help="a diffusers pipeline, or FILE.py:FUNCTION")
-    parser.add_argument("--adapter", **OF_MODEL["adapter"])
     parser.add_argument("--held-out", metavar="FOLDER", help="items of the same kind that the model never saw: the baseline")
     parser.add_argument("--levels", **READING["levels"])
     parser.add_argument("-n", "--estimate", "--dry-run", action="store_true", help="only estimate time and memory")
     parser.add_argument("--name", help="results go to results/NAME; default: the names of the model and the items")
     parser.add_argument("--json", action="store_true", help="print the result as JSON, and all else to stderr")
     model = parser.add_argument_group("the model; give the size, length and rate at which it was trained")
-    model.add_argument("--size", **OF_MODEL["size"])
-    model.add_argument("--frames", type=COUNT, metavar="N", help="default: the pipeline's, or fewer if most videos are shorter")
-    model.add_argument("--sampler", **OF_MODEL["sampler"])
-    model.add_argument(
-        "--frame-rate", "--fps", type=POSITIVE, metavar="HZ", help="at which videos are read; default: the model's"
-    )
-    model.add_argument("--guidance", type=POSITIVE, metavar="SCALE", help="of the samples; default: that of the pipeline")
-    model.add_argument(
-        "--steps", type=COUNT, metavar="N", help="denoising steps of a sample; default: the pipeline's, up to 20"
-    )
-    model.add_argument("--argument", type=_setting, action="append", metavar="KEY=VALUE", help="for the pipeline's call")
-    model.add_argument("--dtype", choices=OF_MODEL["dtype"]["choices"], help="default: bfloat16 where float32 is too large")
-    model.add_argument("--device", choices=["auto", "cpu", "cuda"], default="auto")
-    model.add_argument(
-        "--offload",
-        nargs="?",
-        choices=OFFLOADS,
-        const="model",
-        default="none",
-        help="keep only one network on the GPU (model, which is meant without a value), or only one block (sequential)",
-    )
+    for key, how in OF_MODEL.items():
+        if key not in PROMPTING:
+            names = ["--fps", "--frame-rate"] if key == "fps" else [f"--{key}"]
+            model.add_argument(*names, **how).help = OWN_HELP.get(key, how["help"])
+    parser.set_defaults(device="auto")
     search = parser.add_argument_group("the inversion")
     search.add_argument("--max-steps", type=COUNT, metavar="N", help="optimization steps after which an item is given up (200)")
     search.add_argument(
         "--mode", choices=["caption", "empty", "prompt", "embedding"], help="conditioning; default: caption, if all have one"
     )
     search.add_argument("--preset", metavar="NAME", help="hyperparameters: general (the default), or the paper's, such as ddpm")
-    search.add_argument(
-        "--plan", type=_setting, action="append", metavar="KEY=VALUE", help="change one, such as batch=8 or samples=4"
-    )
+    search.add_argument("--plan", **SETTINGS, help="change one, such as batch=8 or samples=4")
     search.add_argument("--seed", type=int, default=0, metavar="N", help="of the optimization (0)")
     search.add_argument("--weights", metavar="FILE", help="SSCD's weights in place of a download")
 
@@ -83,6 +61,8 @@ def run_invert_command(given: argparse.Namespace) -> int:
         VidmemError: see vidmem.invert.
     """
     require("vidmem invert")
+    if given.device != "cpu" and not given.estimate:
+        _claim_gpu()
     from .._api.inversion.call import prepare, run
     from .._api.inversion.result import save_result
     from .._base.machine.faults import naming_machine_faults
@@ -92,7 +72,7 @@ def run_invert_command(given: argparse.Namespace) -> int:
     alike = ("size", "frames", "guidance", "steps", "sampler", "mode", "preset", "seed", "dtype", "device", "weights")
     options = Options(
         adapters=given.adapter or (),
-        fps=given.frame_rate,
+        fps=given.fps,
         arguments=dict(given.argument or ()),
         plan=dict(given.plan or ()),
         max_steps=given.max_steps,
@@ -116,6 +96,22 @@ def run_invert_command(given: argparse.Namespace) -> int:
     return 0
 
 
+def _claim_gpu() -> None:
+    """Take a GPU that no job and no other inversion has, and hide the others before torch sees them."""
+    from .._base.machine.devices import claim_device, hide_unusable_or_full
+    from .._base.machine.gpu_driver import visible_gpus
+
+    if visible_gpus() and (fault := hide_unusable_or_full()):
+        print(f"A GPU is left out, because {fault}", file=sys.stderr)
+    if not visible_gpus():
+        return
+    try:
+        claim_device("auto", 1, wait_s=0)
+    except VidmemError:
+        print("Waiting for a GPU: other runs of vidmem hold them all.", file=sys.stderr)
+        claim_device("auto", 1)
+
+
 def _quiet_libraries() -> None:
     """Pipelines warn at every call, and an inversion makes hundreds."""
     from diffusers.utils import logging as of_diffusers
@@ -134,7 +130,7 @@ def _print_estimate(prepared: Prepared, given: argparse.Namespace) -> int:
     if given.device != "auto":
         devices = [given.device]
     else:
-        devices = ["cuda"] if given.offload != "none" or has_gpu("auto") else ["cpu", "cuda"]
+        devices = ["cuda"] if prepared.options.offloads or has_gpu("auto") else ["cpu", "cuda"]
     costs = [cost for device in devices if (cost := prepared.cost(device))]
     items = len(prepared.settings.usable)
     if given.json:

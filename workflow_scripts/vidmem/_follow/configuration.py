@@ -24,12 +24,13 @@ from .._datasets.samples.inputs import Inputs
 from .._datasets.samples.listing import Made, as_source, list_made
 from .._datasets.trainers.name_parts import ARRAY_SUFFIX
 from .._workflow.setup.aspects import aspect_ratios
-from .._workflow.setup.folder_audit import configuration_of, footage_of, save_configuration, stored_configuration
+from .._workflow.setup.folder_audit import configuration_of, footage_of, stored_configuration
 from .._workflow.setup.inventory import inventory
 from .._workflow.setup.sheet_keys import training_sizes
 from .._workflow.setup.sides import add_keys, settle
 from .._workflow.setup.training_sources import source_lines
 from .._workflow.setup.training_steps import check_sample_names
+from .._workflow.setup.user_edits import save_configuration
 from .._workflow.sizing.stored import read_record, update_record
 from ..errors import VidmemError
 from .arrivals import Snapshot, may_become_sample

@@ -12,8 +12,9 @@ from vidmem._models.modular.defaults import declared_defaults
 from vidmem._workflow.estimate.workload import Span, frames_made, generation_calls
 from vidmem._workflow.preflight import pipeline_packages
 from vidmem._workflow.setup import saved_model
+from vidmem._workflow.setup.folder_options import OF_MODEL
 
-UNSTATED = dict.fromkeys(("size", "frames", "steps", "dtype", "sampler", "prompts", "samples", "adapter"))
+UNSTATED = dict.fromkeys(OF_MODEL)
 WAN = "WanModularPipeline"
 
 

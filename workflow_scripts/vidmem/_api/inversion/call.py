@@ -43,20 +43,21 @@ from ..._report.inverted_items import InvertedItem, inversion_table, item_name, 
 from ..._video.frames import fit_frames
 from ..._weights.fetch import user_weights
 from ..._weights.pinned import origin_of, weights_hash
-from ..._workflow.estimate.inversion_cost import InversionCost, inversion_cost, machine_of
+from ..._workflow.estimate.inversion_cost import InversionCost
+from ..._workflow.loading.choice import stated_loading
 from ...errors import VidmemError
 from ..calls import has_gpu
 from ..python_objects import is_path
 from .items import read_items, side_of
 from .models import (
     check_saved,
-    count_parameters,
     digest_of_function,
     digest_of_record,
     fetch_and_load,
     label_of,
     label_of_loaded,
     loaded_entry,
+    saved_cost,
     saved_entry,
 )
 from .options import Options
@@ -64,6 +65,8 @@ from .result import InversionResult, save_result
 from .settings import Settings, settings_of
 from .store import Store
 
+LOADING = "loading.json"
+"""File with the number format of the inversions in a folder."""
 SHOWN_FRAMES, SHOWN_SIDE = 3, 192
 """Frames of each video that the page shows, and their longest side in pixels."""
 
@@ -90,8 +93,7 @@ class Prepared:
         """The cost of one item on 'cpu' or 'cuda'; None if the model is loaded already, or its files do not tell."""
         if self.folder is None:
             return None
-        counts = count_parameters(self.folder)
-        return inversion_cost(self.settings.inversion, self.folder, counts, machine_of(device), self.options.dtype)
+        return saved_cost(self.settings.inversion, self.folder, device, stated_loading(vars(self.options)))
 
     def lines(self, costs: Sequence[InversionCost]) -> list[str]:
         """What is about to be inverted, what that costs, and what was chosen for the user."""
@@ -125,7 +127,7 @@ def invert(
     seed: int = 0,
     dtype: str | None = None,
     device: str = "auto",
-    offload: str = "none",
+    offload: str | None = None,
     descriptors: str | None = None,
     weights: Path | str | None = None,
     out: Path | str | None = None,
@@ -157,7 +159,7 @@ def invert(
         dtype: number format of a saved model's weights. By default bfloat16 where float32 would be too large or too slow.
         device: 'auto', 'cpu' or 'cuda', for a saved model.
         offload: 'model' keeps one network of a saved model on the GPU at a time, and 'sequential' one block of its denoiser.
-            A loaded pipeline keeps its own offload, and its weights in fp8.
+            By default the least that fits; 'none' forbids it. A loaded pipeline keeps its own offload, and its weights in fp8.
         descriptors, weights: the preset of SSCD that compares samples with items, and its weights; see `compare`.
         out: folder for invmm.csv, invmm.json and invmm.html. With a saved model, a second call resumes the first.
         progress: whether the estimate, a progress bar and a line for each finished item are shown.
@@ -206,14 +208,19 @@ def prepare(items: Any, model: Any, held_out: Any, options: Options, scratch: Pa
 
 def run(prepared: Prepared, folder: Path) -> InversionResult:
     """Load the model and invert all items. `folder` keeps what a later run needs to go on."""
+    prepared = _with_stored_dtype(prepared, folder)
     settings, options = prepared.settings, prepared.options
     device = "cuda" if has_gpu(options.device) else "cpu"
-    if options.offload != "none" and device == "cpu":
+    if options.offloads and device == "cpu":
         raise VidmemError("a GPU to offload from", "none", "the option offload", "leave it out; --estimate needs no GPU")
     cost = prepared.cost(device)
     if options.progress:
         print(*prepared.lines([cost] if cost else []), sep="\n", file=sys.stderr)
-    inversion = settings.inversion | {"dtype": options.dtype or (cost.dtype if cost else "float32")}
+        if cost:
+            print(cost.line(prepared.label), file=sys.stderr)
+    inversion = settings.inversion | {"dtype": options.dtype or "float32"}
+    if cost:
+        inversion |= {"dtype": cost.dtype, "offload": cost.offload}
     weights = weights_for(folder, sscd_weights(inversion["descriptor"]), options.weights)
     describe = load_describer(str(weights), inversion["descriptor"], torch.get_num_threads())
     if prepared.digest and not any(map(swaps_weights, networks_of(prepared.pipeline).values())):  # nobody else holds it
@@ -222,6 +229,7 @@ def run(prepared: Prepared, folder: Path) -> InversionResult:
     with lent, torch.inference_mode(False), torch.enable_grad():
         if prepared.pipeline is None:
             model = fetch_and_load(inversion, Device(device), folder / "model.json")
+            save_json(folder / LOADING, {"dtype": inversion["dtype"]})
             files = [hash_file(path) for path in (folder / "model.json", weights)]
             digest: str | None = digest_of_record(folder / "model.json")
         else:
@@ -242,6 +250,17 @@ def run(prepared: Prepared, folder: Path) -> InversionResult:
     about = _about(prepared.label, digest, settings, inverter, options.seed)
     about |= {"weights": origin_of(weights_hash(weights)), "sampler": sampler.used}
     return InversionResult.of_items(inversion_table(found, sampler.is_alike), about, found, notes, sampler._asdict())
+
+
+def _with_stored_dtype(prepared: Prepared, folder: Path) -> Prepared:
+    """Go on in the number format of the stored inversions. Another device might choose another one, and start them again."""
+    if prepared.options.dtype or prepared.folder is None or not any(folder.glob("inversions/*.checkpoint")):
+        return prepared
+    if read_object(folder / "model.json").get("path") != prepared.settings.inversion["path"]:
+        return prepared
+    # Up to 0.7.0, only a finished run noted its format.
+    stored = read_object(folder / LOADING) or read_object(folder / "invmm.json").get("settings", {})
+    return replace(prepared, options=replace(prepared.options, dtype=stored.get("dtype")))
 
 
 def weights_for(folder: Path, name: str, named: Path | str | None) -> Path:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import hashlib
 from argparse import Namespace
 from collections.abc import Sequence
-from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -19,16 +18,18 @@ from ..._compat.conversions import read_object
 from ..._config.model_locations import hub_repository, parts_of
 from ..._config.schema import Config
 from ..._detection.borrowing import check_pipeline
+from ..._models.built_sizes import count_parameters
 from ..._models.download import record_of_files
 from ..._models.inversion.adapters import InvertibleModel
 from ..._models.inversion.inputs import load_model
 from ..._models.named_function import files_of
 from ..._models.networks.precision import networks_of
-from ..._models.saved_configs import component_config
-from ..._models.saved_files import component_folder, components_of, parameter_counts, with_commits
+from ..._models.saved_files import with_commits
 from ..._models.wrapping.loaded_settings import loaded_settings
 from ..._models.wrapping.pipelines import WrappedPipeline
-from ..._workflow.estimate.inversion_cost import needs_float32
+from ..._workflow.estimate.inversion_cost import InversionCost, inversion_cost, needs_float32
+from ..._workflow.loading.generation import is_placed_by_others
+from ..._workflow.loading.machines import machine_of
 from ..._workflow.preflight.model_sizes import (
     check_adapters,
     check_invertible,
@@ -68,7 +69,7 @@ def loaded_entry(pipeline: Any, options: Options) -> Config:
     """The same keys for a pipeline that the caller has loaded."""
     name, where = type(pipeline).__name__, "the argument model"
     check_pipeline(pipeline, "a folder, a repository of the hub or a diffusers pipeline", where)
-    if options.adapters or options.sampler or options.dtype or options.offload != "none":
+    if options.adapters or options.sampler or options.dtype or options.offloads:
         expected = "a saved model with adapter, sampler, dtype or offload"
         raise VidmemError(expected, "a loaded one", where, "set them on the pipeline")
     call, entry = loaded_settings(pipeline)
@@ -109,30 +110,11 @@ def check_saved(inversion: Config, folder: Path, dtype: str | None) -> None:
         raise VidmemError(error.expected, error.got, named.get(option, error.where), error.hint) from error
 
 
-def count_parameters(folder: Path) -> dict[str, int]:
-    """Parameters of each component: from the headers of its weights, or else of a network that is built without weights."""
-    counts: dict[str, int] = {}
-    with suppress(VidmemError, OSError):  # a damaged file gets its error when it is loaded
-        counts = parameter_counts(folder)
-    for name, kind in components_of(folder).items():
-        if name not in counts and (config := component_config(component_folder(folder, name))):
-            with suppress(AttributeError, ValueError, TypeError):  # a class of the repository, or one without weights
-                counts[name] = _count_built(kind, config)
-    return counts
-
-
-def _count_built(kind: str, config: dict[str, Any]) -> int:
-    import diffusers
-    import torch
-    import transformers
-
-    with torch.device("meta"):
-        if hasattr(diffusers, kind):
-            network = getattr(diffusers, kind).from_config(config)
-        else:
-            built = getattr(transformers, kind)
-            network = built(built.config_class.from_dict(config))
-    return sum(value.numel() for value in network.parameters())
+def saved_cost(inversion: Config, folder: Path, device: str, stated: Config) -> InversionCost | None:
+    """The cost of one item on 'cpu' or 'cuda', with the number format and the offload chosen unless they are `stated`."""
+    if is_placed_by_others(inversion, folder):
+        stated = {"offload": "none"} | stated
+    return inversion_cost(inversion, folder, count_parameters(folder), machine_of(device), stated)
 
 
 def fetch_and_load(inversion: Config, device: Device, record: Path) -> InvertibleModel:

@@ -7,9 +7,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from ..._workflow.setup.folder_options import OFFLOADS
 from ...errors import VidmemError
-
-OFFLOADS = ("none", "model", "sequential")
 
 
 @dataclass(frozen=True)
@@ -31,7 +30,7 @@ class Options:
     seed: int = 0
     dtype: str | None = None
     device: str = "auto"
-    offload: str = "none"
+    offload: str | None = None
     descriptors: str | None = None
     weights: Path | str | None = None
     progress: bool = True
@@ -40,10 +39,15 @@ class Options:
     def __post_init__(self) -> None:
         if self.size is not None and not (isinstance(self.size, list | tuple) and len(self.size) == 2):
             raise VidmemError("(height, width) in pixels", repr(self.size), "the argument size")
-        if self.offload not in OFFLOADS:
+        if self.offload not in (None, *OFFLOADS):
             raise VidmemError(f"one of {', '.join(OFFLOADS)}", repr(self.offload), "the argument offload")
-        if self.offload != "none" and self.device == "cpu":
+        if self.offloads and self.device == "cpu":
             raise VidmemError("a GPU to offload from", "the device cpu", "the option offload", "leave out one of the two")
+
+    @property
+    def offloads(self) -> bool:
+        """Whether the caller asks for an offload."""
+        return self.offload not in (None, "none")
 
     def model_keys(self) -> dict[str, Any]:
         """The keys of a model that these options state."""

@@ -28,7 +28,7 @@ def visible_gpus() -> list[str]:
 
 
 def gpu_memory() -> list[int]:
-    """Memory in bytes of each GPU that nvidia-smi lists; empty if there is no GPU.
+    """Memory in bytes of each GPU that this process may use; empty if there is no GPU.
 
     A GPU that shares the memory of the machine, such as GB10, says [N/A]. It can use all of that memory.
     """
@@ -37,7 +37,18 @@ def gpu_memory() -> list[int]:
     import psutil
 
     shared = psutil.virtual_memory().total
-    return [int(told) << 20 if told.isdigit() else shared for told in ask_driver("memory.total")]
+    return [int(told) << 20 if told.isdigit() else shared for told in _of_visible(ask_driver("memory.total"))]
+
+
+def has_bfloat16() -> bool:
+    """Whether these GPUs compute in bfloat16. Cards before the A100, such as the T4 and the V100, only emulate it."""
+    return all(told.startswith("[") or float(told) >= 8 for told in _of_visible(ask_driver("compute_cap")))
+
+
+def _of_visible(values: list[str]) -> list[str]:
+    """Those of the driver's values that CUDA_VISIBLE_DEVICES selects; all if it names the GPUs in another way."""
+    visible = os.environ.get("CUDA_VISIBLE_DEVICES", "").replace(" ", "").split(",")
+    return [value for number, value in enumerate(values) if str(number) in visible] or values
 
 
 def ask_driver(quantity: str) -> list[str]:
@@ -46,4 +57,4 @@ def ask_driver(quantity: str) -> list[str]:
         return []
     command = [program, f"--query-gpu={quantity}", "--format=csv,noheader,nounits"]
     told = subprocess.run(command, capture_output=True, text=True).stdout.splitlines()
-    return [line for line in told if line.isdigit() or line.startswith("[")]  # the others are complaints
+    return [line for line in told if line.replace(".", "", 1).isdigit() or line.startswith("[")]  # the others are complaints

@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Collection
 from pathlib import Path
 
 from ..._config.audit import MODEL_RULES, Audit
+from ..._config.first_look import TOLD_LOADING
 from ..._config.model_locations import check_pinned, check_there
 from ..._config.schema import Config
 from ..._models.saved_files import find_model, hub_cache, with_commits
 from ...errors import VidmemError
+from ..run.configuration import tell
 from ..run.context import Run
 from ..snakemake_internals.plan import Job
 from .unmet import Errors, errors_of
@@ -21,6 +24,21 @@ def models_of(config: Config, job: Job) -> list[str]:
         return []
     named = {key: name for key, name in job.wildcards.items() if key in ("model", "inversion", "mitigation")}
     return [config["mitigations"][name]["model"] if key == "mitigation" else name for key, name in named.items()]
+
+
+def show_loading(run: Run) -> None:
+    """Say how the models of the due jobs will be loaded, or in a dry run all models, unless the command has said it."""
+    if run.invocation.executor == "dryrun":
+        names = set(run.audit.loaded)
+    else:
+        names = {name for job in run.plan.due() for name in models_of(run.config, job)}
+        names.update(run.audit.prompted if run.plan.due_rules() & {"trial", "hidden", "collection"} else ())
+    if names and not os.environ.get(TOLD_LOADING):
+        from ..estimate.fitted_models import loading_lines
+        from ..loading.machines import machine_of_run
+
+        machine = machine_of_run(run.config["device"], run.invocation.gpu_limit != 0, run.invocation.is_for_cluster)
+        tell(loading_lines(run.config, sorted(names), machine))
 
 
 def missing_model(audit: Audit, job: Job, made: Collection[str]) -> Errors:

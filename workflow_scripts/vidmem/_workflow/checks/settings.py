@@ -13,6 +13,7 @@ from ..run.context import Run
 from ..run.rule_groups import FOOTAGE_READING
 from ..run.targets import deduplicated_corpus
 from ..snakemake_internals.directives import BAD_CONFIGURATION, refusal, refusing
+from .models import show_loading
 
 
 def check_index(search: Config) -> None:
@@ -51,6 +52,7 @@ def show_reading(run: Run) -> None:
 
         check_name_pattern(run.config)
         tell(inventory(run.config, in_full=True))
+        show_loading(run)
 
 
 def check_targets(run: Run) -> None:

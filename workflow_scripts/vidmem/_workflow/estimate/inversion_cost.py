@@ -11,9 +11,6 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-import psutil
-
-from ..._base.machine.gpu_driver import gpu_memory
 from ..._base.machine.number_formats import FLOAT32_ALONE
 from ..._config.schema import Config
 from ..._models.network_cost import NetworkCost, Passes, network_cost, passes_that_fit
@@ -21,51 +18,16 @@ from ..._models.saved_configs import component_config, per_latent, saved_schedul
 from ..._models.saved_files import BYTES, find_model, hub_cache, least_memory, parameter_counts
 from ..._models.schedulers import FLOW, noising_of
 from ...errors import VidmemError
+from ..loading.choice import DENOISERS, LARGE, Loading, choose_loading, configured_loading, is_slow_in_float32, loading_line
+from ..loading.machines import Machine, machine_of
 from .quantities import duration, size_of
 from .workload import Span, inversion_calls
 
-DENOISERS = ("unet", "transformer", "transformer_2")
-CORE_SPEED = 40e9
-"""Floating-point operations per second that one core of a CPU is assumed to sustain in a network."""
-GPU_SPEED = {"float32": 30e12, "bfloat16": 350e12, "float16": 350e12}
-"""The same for a GPU: a third to a half of the peak of an H100. An inversion does not use TF32."""
 PASS_S, FRAME_S = 0.01, 0.1
 """Seconds that even the smallest network takes for a pass, and that one core takes to describe a frame by SSCD."""
 TRANSFER_SPEED = 10e9
 """Bytes per second at which offloaded weights are assumed to move to or from a GPU: a third of the peak of PCIe 4."""
-ASSUMED_GPU_BYTES = 80 * 10**9
 LEANER_OFFLOAD = {"none": "model", "model": "sequential"}
-FULL = 0.95
-"""Fraction of a device's memory beyond which an inversion may not fit."""
-LARGE = 10**9
-"""Parameters from which a denoiser is inverted in half precision on a GPU. Such models are trained in it, too."""
-
-
-@dataclass(frozen=True)
-class Machine:
-    """Where an inversion would run.
-
-    Attributes:
-        device: 'cpu' or 'cuda'.
-        memory: bytes of that device.
-        name: the device in words.
-    """
-
-    device: str
-    memory: int
-    name: str
-
-    def speed(self, dtype: str) -> float:
-        """Assumed floating-point operations per second."""
-        return GPU_SPEED[dtype] if self.device == "cuda" else CORE_SPEED * (os.cpu_count() or 1)
-
-
-def machine_of(device: str) -> Machine:
-    """This machine's CPU or its first GPU. For 'cuda' on a machine without a GPU, one is assumed."""
-    if device != "cuda":
-        return Machine("cpu", psutil.virtual_memory().total, "this CPU")
-    gpus = gpu_memory()
-    return Machine("cuda", gpus[0], "this GPU") if gpus else Machine("cuda", ASSUMED_GPU_BYTES, "an H100")
 
 
 @dataclass(frozen=True)
@@ -100,7 +62,12 @@ class InversionCost:
     @property
     def fits(self) -> bool:
         """Whether the weights and the activations fit into the device."""
-        return self.memory <= FULL * self.machine.memory
+        return self.machine.holds(self.memory)
+
+    def line(self, name: str) -> str:
+        """How the model is loaded, in one line."""
+        advice = "" if self.fits else "That may not fit."
+        return loading_line(name, Loading(self.dtype, self.offload), self.machine, self.memory, advice)
 
     def memory_text(self) -> str:
         """The memory in words."""
@@ -148,12 +115,12 @@ def configured_costs(config: Config, device: str) -> dict[str, InversionCost]:
         if folder := find_model(inversion["path"], inversion["revision"], hub_cache()):
             with suppress(VidmemError, OSError):  # the preflight says which file is damaged
                 counts = parameter_counts(folder, inversion["variant"])
-                costs[name] = inversion_cost(inversion, folder, counts, machine_of(device), inversion["dtype"])
+                costs[name] = inversion_cost(inversion, folder, counts, machine_of(device), configured_loading(config, name))
     return {name: cost for name, cost in costs.items() if cost is not None}
 
 
 def inversion_cost(
-    inversion: Config, folder: Path, counts: Mapping[str, float], machine: Machine, dtype: str | None = None
+    inversion: Config, folder: Path, counts: Mapping[str, float], machine: Machine, stated: Config
 ) -> InversionCost | None:
     """The cost of inverting one item; None if the files do not say enough.
 
@@ -161,17 +128,23 @@ def inversion_cost(
         inversion: completed entry of an inversion in the configuration.
         folder: the saved pipeline, of which only the JSON files are needed.
         counts: number of parameters of each component.
-        dtype: number format of the weights; None chooses half precision where it is needed and safe.
+        stated: the fields of Loading that are not to be chosen. Half precision is chosen where it is needed and safe.
     """
     found = denoiser_cost(inversion, folder, counts)
     if found is None:
         return None
     name, network = found
-    if dtype is None:  # it is chosen without the offload, which must change no score
-        full = _cost_in("float32", inversion | {"offload": "none"}, replace(network, swapped=0), counts, name, machine)
-        is_slow = machine.device == "cuda" and counts[name] >= LARGE
-        dtype = "float32" if needs_float32(inversion["pipeline"], folder) or (full.fits and not is_slow) else "bfloat16"
-    return _cost_in(dtype, inversion, network, counts, name, machine)
+
+    def cost_of(loading: Loading) -> InversionCost:
+        swapped = int(counts[name]) if loading.offload == "sequential" else 0
+        keys = inversion | {"offload": loading.offload}
+        return _cost_in(loading.dtype, keys, replace(network, swapped=swapped), counts, name, machine)
+
+    if needs_float32(inversion["pipeline"], folder):
+        dtypes = ["float32"]
+    else:
+        dtypes = ["bfloat16"] if is_slow_in_float32(counts, machine) else ["float32", "bfloat16"]
+    return cost_of(choose_loading(lambda loading: cost_of(loading).memory, machine, stated, dtypes))
 
 
 def denoiser_cost(model: Config, folder: Path, counts: Mapping[str, float]) -> tuple[str, NetworkCost] | None:
@@ -182,7 +155,7 @@ def denoiser_cost(model: Config, folder: Path, counts: Mapping[str, float]) -> t
         return None
     latents = ((model["frames"] - 1) // (frames or 1) + 1) * (model["size"][0] // pixels) * (model["size"][1] // pixels)
     config = component_config(folder / name) or component_config(folder)
-    return name, network_cost(config, int(counts[name]), latents, swaps_layers=model.get("offload") == "sequential")
+    return name, network_cost(config, int(counts[name]), latents)
 
 
 def _cost_in(

@@ -11,9 +11,11 @@ from ..._config.schema import Config
 from ..._models.network_cost import UNET_OPERATIONS
 from ..._models.saved_files import find_model, hub_cache, parameter_counts
 from ...errors import VidmemError
+from ..loading.choice import DENOISERS
+from ..loading.machines import CORE_SPEED
 from ..sizing.costs import LARGEST_PIXEL_MODEL, CostModel
 from ..sizing.published_sizes import PUBLISHED
-from .inversion_cost import CORE_SPEED, DENOISERS, PASS_S, InversionCost, denoiser_cost
+from .inversion_cost import PASS_S, InversionCost, denoiser_cost
 from .rates import Rate, evaluation_rate
 from .rule_work import Work
 from .workload import frames_made

@@ -10,6 +10,7 @@ from pathlib import Path
 
 from ..._config.audit import FLOW_FOLLOWS
 from ..checks.machine import check_folder, check_gpus, check_installed
+from ..checks.models import show_loading
 from ..checks.needs import check_needs
 from ..checks.settings import check_index, check_name_pattern, check_sources, check_targets, show_inventory, show_reading
 from ..outdated_verdict import remove_outdated
@@ -118,6 +119,7 @@ class Hooks:
         check_sources(run)
         check_job_arrays(run)
         check_plan(run, self._contents)
+        show_loading(run)
 
     def _prepare_jobs(self) -> None:
         run = self._run

@@ -18,6 +18,7 @@ from ..._base.machine.number_formats import check_precision
 from ..._base.machine.system import as_typed
 from ..._config.model_locations import check_place, hub_repository, model_places, named_models
 from ..._config.schema import Config
+from ..._config.sharding import FITTED
 from ..._models.families.official_grid import check_steps
 from ..._models.families.records import FAMILIES, official_family
 from ..._models.kept_conversions import kept_record
@@ -43,8 +44,10 @@ from ..._weights.of_run import RunWeights, weights_of_run
 from ..._weights.pinned import DEFAULT, META, WEIGHTS, holds, named_file_hash, origin_of, weights_hash
 from ...errors import VidmemError, fetch_command
 from ..estimate.downloads import download_of, weight_names
+from ..estimate.fitted_models import fit_model
 from ..estimate.quantities import size_of
 from ..estimate.workload import Span
+from ..loading.machines import machine_of
 from ..sizing.published_sizes import PUBLISHED, Known
 from .model_sizes import (
     check_adapters,
@@ -325,7 +328,10 @@ def memory_needs(config: Config, models: Mapping[str, Config], cache: Path, on_c
     device = f"a GPU of {size}" if on_gpu else size if absent else f"no GPU is used: {size} of main memory"
     told: dict[tuple, list[str]] = {}
     for name, model in models.items():
-        told.setdefault(_memory(model, cache, room, device), []).append(name)
+        fitted = model
+        if on_gpu and name in config.get(FITTED, ()):
+            fitted = model | {"offload": fit_model(config, name, machine_of("cuda"))[0]}
+        told.setdefault(_memory(fitted, cache, room, device), []).append(name)
     rows = [Need("Memory", ", ".join(names), *row) for row, names in told.items()]
     remedy = "run the preflight where the jobs will run: srun --gpus=1 ...; or device: cpu"
     if fault:

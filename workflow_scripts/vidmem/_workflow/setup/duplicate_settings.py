@@ -24,13 +24,13 @@ from .folder_audit import (
     labels_section,
     name_of,
     reading_keys,
-    save_configuration,
     seen_from,
     training_sources,
     with_source_keys,
 )
 from .given_paths import file_around, is_dataset, no_set_error
 from .given_sets import GivenSet, real_set
+from .user_edits import save_configuration
 
 FILES_PER_SHARD, MAX_SHARDS = 2000, 1024
 MAX_EXACT_FILES = 20_000

@@ -13,15 +13,14 @@ from math import isqrt
 from pathlib import Path
 from typing import Any
 
-import yaml
-
 from ..._base.code_location import workflow_folder
 from ..._base.identity import slug
 from ..._base.levels import SIDE_AXES, SIDE_OPTIONS
 from ..._base.machine.system import DEVICE, WINDOWS, relative
 from ..._config.checks import OF_FOLDERS
-from ..._config.completion import complete_config
+from ..._config.completion import check_schema, complete_config
 from ..._config.schema import Config, load_schema
+from ..._config.strict_yaml import read_strictly
 from ..._datasets.folders.named_files import matching_paths
 from ..._datasets.items.item import VIDEO_SUFFIXES, Item, readable
 from ..._datasets.layouts import LAYOUTS, is_still
@@ -34,6 +33,7 @@ from .given_paths import is_dataset, is_folder, is_list, no_set_error
 from .given_sets import GivenSet
 from .path_words import with_joined_paths
 from .training_steps import sample_names_key
+from .user_edits import Key, edits_of, save_configuration, set_values
 
 FEW_BYTES = 10**10
 """Size of the files that one shard may hold, however few they are: some hours of video."""
@@ -51,6 +51,9 @@ _CROPS_ONLY = (
     "The images differ in shape, and this stored audit compares their central crops. "
     "To find squashed copies, too, run it once with --config coverage=whole.\n"
 )
+
+_OWN_KEYS = ("run", "corpora", "models", "coverage", "labels", "training_sources", "sample_names", "first_pass")
+"""Keys that follow from the folders and the options. Where a stored value of one holds, the code that sets it says so."""
 
 _Keys = dict[str, Any]
 
@@ -80,12 +83,6 @@ def write_configuration(given: argparse.Namespace, others: Sequence[str]) -> Pat
     return file
 
 
-def save_configuration(file: Path, settings: _Keys) -> None:
-    """Write what configuration_of gives."""
-    file.parent.mkdir(parents=True, exist_ok=True)
-    file.write_text(yaml.safe_dump(settings, sort_keys=False), encoding="utf-8")
-
-
 def _sample_labels(generated: Sequence[GivenSet]) -> list[str]:
     """The label of each model after --generated."""
     return labels_of([one.path / one.name for one in generated])
@@ -113,8 +110,17 @@ def stored_configuration(given: argparse.Namespace) -> tuple[Path, _Keys]:
             "rename a folder, or write --generated NAME=PATH",
         )
     file = Path("results", name_of(given.name or "-".join([*labels, *loaded])), "audit.yaml")
-    stored = yaml.safe_load(file.read_text(encoding="utf-8")) if file.is_file() else {}
+    stored = (read_strictly(file) or {}) if file.is_file() else {}
+    if edits_of(file):  # a wrong value gets its error before anything is computed from it
+        _check_edited(file, stored)
     return file, stored
+
+
+def _check_edited(file: Path, stored: _Keys) -> None:
+    try:
+        check_schema(stored, load_schema(workflow_folder() / "rules/schemas/config.schema.yaml"))
+    except VidmemError as error:
+        raise VidmemError(error.expected, error.got, f"{file}, {error.where}", error.hint) from error
 
 
 def configuration_of(given: argparse.Namespace, others: Sequence[str], file: Path, stored: _Keys) -> _Keys:
@@ -138,6 +144,9 @@ def configuration_of(given: argparse.Namespace, others: Sequence[str], file: Pat
         settings["models"][name_of(label)] = {"label": _shown(label)} | model_entry(given, file.parent)
     asked = [word.partition("coverage=")[2] for word in others if word.removeprefix("--config=").startswith("coverage=")]
     settings = _follow_folders(settings, stored, asked[-1] if asked else "")
+    set_values(settings, _lasting_edits(given, file, stored))
+    if given.device:
+        settings["device"] = given.device
     for kind in ("content", "motion"):  # so that gate, find and tables use them, too
         if (threshold := getattr(given, f"{kind}_threshold", None)) is not None:
             settings[kind]["threshold"] = threshold
@@ -156,7 +165,30 @@ def configuration_of(given: argparse.Namespace, others: Sequence[str], file: Pat
         print(f"These keys of {file} still hold: {', '.join(kept)}. Delete them there to have them guessed.", file=sys.stderr)
     settings |= labels_section(given, stored, file) | training_sources(given, stored) | _sample_names(given, stored)
     settings |= {"gpus": "all"} if not stored or "gpus" in stored else {}
+    for name in map(name_of, _loaded_labels(given)):
+        from .model_loading import fitted_entry, machine_of_command
+
+        machine = machine_of_command(settings.get("device", "auto"), others)
+        samples = file.parent / "data" / f"generated-{name}"
+        settings["models"][name] = fitted_entry(given.model, settings["models"][name], known.get(name, {}), samples, machine)
     return with_chosen_first_pass(settings, getattr(given, "first_pass", None), stored)
+
+
+def _lasting_edits(given: argparse.Namespace, file: Path, stored: _Keys) -> dict[Key, Any]:
+    """The user's edits that this command keeps: those outside _OWN_KEYS, and those of its model that no option states."""
+    edits = edits_of(file) if stored else {}
+    lasting = {key: value for key, value in edits.items() if key[0] not in _OWN_KEYS}
+    for name in map(name_of, _loaded_labels(given)):
+        from .saved_model import placed, stated_keys
+
+        stated = {"kind", "corpus", "path", "function", *stated_keys(given)}
+        stated.update(("samples", "unconditional") if given.samples else (), ("prompts",) if given.prompts else ())
+        of_model = {key: value for key, value in edits.items() if key[:2] == ("models", name) and len(key) > 2}
+        adapters = of_model.get(("models", name, "adapters")) or ()
+        if [one["path"] for one in adapters] != [placed(one, file.parent) for one in given.adapter or ()]:
+            stated.add("adapters")  # an edit may give an adapter a scale, but --adapter says which there are
+        lasting |= {key: value for key, value in of_model.items() if key[2] not in stated}
+    return lasting
 
 
 def checked_labels(path: Path | str) -> str:
@@ -220,7 +252,7 @@ def _check_given(given: argparse.Namespace) -> None:
     if not given.training or not (given.generated or given.model):
         got = "no --training" if not given.training else "neither --generated nor --model"
         raise VidmemError("--training, with --generated or --model", got, "vidmem audit", "vidmem audit --help")
-    if stated := [] if given.model else [key for key in OF_MODEL if getattr(given, key)]:
+    if stated := [] if given.model else [key for key in OF_MODEL if getattr(given, key) is not None]:
         raise VidmemError(f"--model with --{stated[0]}", "no --model", "vidmem audit")
     if getattr(given, "first_frames", None) and not given.generated:
         hint = "a model that runs here starts from the first frames of the training videos"

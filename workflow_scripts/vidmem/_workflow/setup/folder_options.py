@@ -70,11 +70,25 @@ def _checked(check: Callable[[str], Any], text: str) -> Any:
         raise argparse.ArgumentTypeError(f"expected {error.expected}, got {text}") from error
 
 
+def _setting(text: str) -> tuple[str, Any]:
+    import yaml
+
+    key, equals, value = text.partition("=")
+    try:
+        if equals:
+            return key, yaml.safe_load(value)
+    except yaml.YAMLError:
+        pass
+    raise argparse.ArgumentTypeError(f"expected KEY=VALUE, got {text}")
+
+
+SETTINGS: dict[str, Any] = {"type": _setting, "action": "append", "metavar": "KEY=VALUE"}
 LEVELS: dict[str, Any] = {"type": partial(_checked, checked_levels), "metavar": "LOW,HIGH"}
 AXES: dict[str, Any] = {"type": partial(_checked, checked_axes), "metavar": "LETTERS"}
 POSITIVE = _shaped(r"(?=.*[1-9])\d*\.?\d+", "a number above 0", float)
 COUNT = _shaped(r"[1-9]\d*", "a whole number above 0", int)
 SCORE = _shaped(r"0?\.\d+|[01](\.0*)?", "a number from 0 to 1", float)
+_SCALE = _shaped(r"\d*\.?\d+", "a number from 0", float)
 _SHARE = _shaped(r"0?\.\d*[1-9]\d*", "a share between 0 and 1, such as 0.1", float)
 READING: dict[str, dict[str, Any]] = {
     "sequences": {"choices": ["auto", "always", "never"], "help": "whether numbered images are one video"},
@@ -93,8 +107,9 @@ READING: dict[str, dict[str, Any]] = {
     "exclude": {"action": "append", "metavar": "PATTERN", "help": "leave files or folders out"},
 }  # fmt: skip
 """Keys that override a guess about a folder -> arguments of their options, which hold for all folders."""
+OFFLOADS = ("none", "model", "sequential")
 OF_MODEL: dict[str, dict[str, Any]] = {
-    "adapter": {"action": "append", "metavar": "FILE", "help": "a LoRA or another adapter of the model; may be repeated"},
+    "adapter": {"action": "append", "metavar": "FILE", "help": "a LoRA, or another adapter of peft; may be repeated"},
     "prompts": {"type": Path, "metavar": "FILE", "help": "prompts to use instead of up to 200 training captions"},
     "samples": {"type": COUNT, "metavar": "N", "help": "samples per prompt (2), or in all without prompts (100)"},
     "steps": {"type": COUNT, "metavar": "N", "help": "denoising steps; default: those of the pipeline"},
@@ -102,8 +117,17 @@ OF_MODEL: dict[str, dict[str, Any]] = {
     "frames": {"type": COUNT, "metavar": "N", "help": "frames of a sample; default: those of the pipeline"},
     "size": {"type": _shaped(r"[1-9]\d*x[1-9]\d*", "a size such as 480x832", lambda text: [*map(int, text.split("x"))]),
              "metavar": "HxW", "help": "size of a sample; default: that of the model"},
-    "dtype": {"choices": ["float32", "float16", "bfloat16"], "help": "precision that you run the model in (float32)"},
+    "fps": {"type": POSITIVE, "metavar": "HZ", "help": "frame rate of the model; default: that of the pipeline"},
+    "guidance": {"type": _SCALE, "metavar": "SCALE", "help": "default: that of the pipeline; distilled models need 1 or 0"},
+    "argument": SETTINGS | {"help": "for the pipeline's call; may be repeated"},
+    "dtype": {"choices": ["float32", "float16", "bfloat16"], "help": "number format; default: float32 where that fits"},
+    "offload": {"nargs": "?", "choices": OFFLOADS, "const": "model",
+                "help": "keep only one network on the GPU (model, which is meant without a value), or only one block "
+                        "(sequential); default: the least that fits"},
+    "device": {"choices": ["auto", "cpu", "cuda"], "help": "default: auto, which takes a GPU if there is one"},
 }  # fmt: skip
+"""Options for a model -> their arguments. `audit` takes all, and `invert` all but those of PROMPTING."""
+PROMPTING = ("prompts", "samples")
 
 
 def _add_sources(parser: argparse._ActionsContainer) -> None:

@@ -26,25 +26,33 @@ PROMPTS, SAMPLES, UNPROMPTED = 200, 2, 100
 """Most training captions that become prompts, samples of each, and samples of a model that takes no prompt."""
 
 
+def placed(path: str, results: Path) -> str:
+    """A model or an adapter as the configuration in the folder `results` names it."""
+    return path if hub_repository(path) else relative(path, results)
+
+
+def stated_keys(given: argparse.Namespace) -> dict[str, Any]:
+    """The keys of a model that options of OF_MODEL state as they are."""
+    keys = {key: getattr(given, key) for key in ("size", "frames", "fps", "steps", "guidance", "dtype", "offload")}
+    keys["scheduler"] = given.sampler  # --scheduler is an option of Snakemake
+    keys["arguments"] = dict(given.argument) if given.argument else None
+    return {key: value for key, value in keys.items() if value is not None}
+
+
 def model_entry(given: argparse.Namespace, results: Path) -> dict[str, Any]:
     """Keys of the model of --model and of OF_MODEL, with paths relative to `results`. No weights are downloaded.
 
     Raises:
         VidmemError: no saved pipeline, or one that does not state its size.
     """
-
-    def placed(path: str) -> str:
-        return path if hub_repository(path) else relative(path, results)
-
     call: Collection[str]
     if named := split_name(given.model):
         pipeline, call, found = describe_function(*named)
         found |= {"path": relative(named[0], results), "function": named[1]}
     else:
         pipeline, call, found = _of_files(given.model)
-        found["path"] = placed(given.model)
-    found |= {key: value for key in ("size", "frames", "steps", "dtype") if (value := getattr(given, key))}
-    found["scheduler"] = given.sampler or found.get("scheduler")  # --scheduler is an option of Snakemake
+        found["path"] = placed(given.model, results)
+    found |= stated_keys(given)
     if not found["size"]:
         raise VidmemError("a model that states the size of its samples", pipeline, given.model, "add --size HEIGHTxWIDTH")
     found["first_frame"] = first_frame_of(pipeline, call)
@@ -55,7 +63,7 @@ def model_entry(given: argparse.Namespace, results: Path) -> dict[str, Any]:
         raise VidmemError("a model that takes prompts", pipeline, "--prompts")
     else:
         found["unconditional"] = given.samples or UNPROMPTED
-    found["adapters"] = [{"path": placed(path)} for path in given.adapter or ()] or None
+    found["adapters"] = [{"path": placed(path, results)} for path in given.adapter or ()] or None
     entry = {"kind": "diffusers", "corpus": "training", "pipeline": pipeline, "path": found["path"]}
     return entry | {key: value for key, value in found.items() if value is not None}
 

@@ -1,0 +1,198 @@
+"""How `audit --model`, `invert` and the jobs load a model, on cards that an nvidia-smi pretends."""
+
+import json
+import os
+import subprocess
+import sys
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+import yaml
+
+import small_data
+from vidmem._api.inversion import call
+from vidmem._api.inversion.options import Options
+from vidmem._base.machine.devices import Device, try_lock
+from vidmem._cli.arguments import parse
+from vidmem._config.sharding import FITTED, models_to_fit
+from vidmem._models.built_sizes import count_parameters
+from vidmem._workflow.estimate import fitted_models
+from vidmem._workflow.setup import model_loading
+from vidmem._workflow.setup.folder_audit import completed_config, write_audit
+from vidmem._workflow.setup.folder_options import OF_MODEL, PROMPTING
+from vidmem._workflow.setup.user_edits import WRITTEN
+from vidmem.errors import VidmemError
+from wan_sizes import save_configurations
+
+FILE = Path("results/wan/audit.yaml")
+
+
+@pytest.fixture(scope="module")
+def counts(tmp_path_factory):
+    return count_parameters(save_configurations(tmp_path_factory.mktemp("wan"), "1.3B"))
+
+
+@pytest.fixture(autouse=True)
+def _project(tmp_path, monkeypatch, counts):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("PATH", f"{tmp_path}{os.pathsep}{os.environ['PATH']}")
+    monkeypatch.setenv("CUDA_VISIBLE_DEVICES", "0")
+    monkeypatch.setenv("VIDMEM_CHECKED_GPUS", "0,1")
+    monkeypatch.setenv("VIDMEM_LOCKS", str(tmp_path / "locks"))
+    monkeypatch.setattr(model_loading, "count_parameters", lambda folder: counts)
+    small_data.write_clip(Path("clips/one.mp4"), 1)
+    Path("clips/one.txt").write_text("a clip")
+    save_configurations(Path("wan"), "1.3B")
+    cards(80)
+
+
+def cards(*gibibytes, capability=8.6):
+    memory = "; ".join(f"echo {size * 1024}" for size in gibibytes)
+    Path("nvidia-smi").write_text(f'#!/bin/sh\ncase "$1" in *compute_cap) echo {capability};; *) {memory};; esac\n')
+    Path("nvidia-smi").chmod(0o755)
+
+
+def audit(options=""):
+    write_audit(["--training", "clips", "--model", "wan", *options.split()])
+    return completed_config(yaml.safe_load(FILE.read_text()))["models"]["wan"]
+
+
+def edit(model, **top):
+    settings = yaml.safe_load(FILE.read_text()) | top
+    settings["models"]["wan"] |= model
+    FILE.write_text(yaml.safe_dump(settings))
+
+
+def test_float32_stays_where_it_fits_and_the_line_names_the_faster_format(capsys):
+    model = audit()
+    assert (model["dtype"], model["offload"], model["vae"]) == ("float32", "none", {})
+    (line,) = capsys.readouterr().err.splitlines()
+    assert "Loading wan on this GPU: float32" in line
+    assert "--dtype bfloat16" in line
+
+
+@pytest.mark.parametrize(("size", "capability", "expected"), [
+    (28, 8.6, ("bfloat16", "none")), (16, 7.5, ("float16", "model")), (8, 8.6, ("bfloat16", "sequential")),
+])  # fmt: skip
+def test_a_smaller_card_gets_what_fits(size, capability, expected, capsys):
+    cards(size, capability=capability)
+    model = audit()
+    assert (model["dtype"], model["offload"]) == expected
+    assert model["vae"] == ({"tiling": True} if size == 8 else {})
+    assert model["batch"] < 4
+    assert "may not fit" not in capsys.readouterr().err
+
+
+def test_the_smallest_visible_card_decides(monkeypatch):
+    cards(80, 24)
+    assert audit()["dtype"] == "float32"
+    monkeypatch.setenv("CUDA_VISIBLE_DEVICES", "0,1")
+    assert audit()["dtype"] == "bfloat16"
+
+
+def test_the_card_of_a_login_node_does_not_decide(capsys):
+    assert audit("--workflow-profile profiles/slurm")["dtype"] == "bfloat16"
+    assert "an assumed GPU" in capsys.readouterr().err
+    assert models_to_fit(yaml.safe_load(FILE.read_text())) == ["wan"]
+
+
+def test_stated_values_win(capsys):
+    cards(24)
+    model = audit("--dtype float32 --offload none --guidance 0 --fps 12 --argument max_sequence_length=226")
+    assert [model[key] for key in ("dtype", "offload", "guidance", "fps")] == ["float32", "none", 0, 12]
+    assert model["arguments"] == {"max_sequence_length": 226}
+    assert "That may not fit; this would: bfloat16" in capsys.readouterr().err
+
+
+def test_offload_needs_a_gpu():
+    with pytest.raises(VidmemError, match="a GPU to offload from"):
+        audit("--offload --device cpu")
+
+
+@pytest.mark.parametrize(("first", "later"), [(80, 8), (8, 80)])
+def test_stored_samples_keep_what_they_depend_on(first, later):
+    cards(first)
+    before = audit()
+    (parts := FILE.parent / "data/generated-wan/parts").mkdir(parents=True)
+    (parts / "one.npy").touch()
+    cards(later)
+    after = audit()
+    assert {key for key in after if after[key] != before[key]} == {"offload"}
+
+
+def test_edits_hold_until_an_option_replaces_them(capsys):
+    audit("--steps 4")
+    edit({"guidance": 1.0, "steps": 8, "batch": 3}, seed=7)
+    for _ in range(2):
+        model = audit("--steps 4")
+        assert (model["guidance"], model["steps"], model["batch"]) == (1, 4, 3)
+        assert yaml.safe_load(FILE.read_text())["seed"] == 7
+    told = capsys.readouterr().err
+    assert told.count("models.wan.guidance: 1.0") == 2
+    assert told.count("models.wan.steps was 8 and is 4") == 1
+    assert audit("--guidance 2")["guidance"] == 2
+    assert audit()["guidance"] == 5
+
+
+def test_what_cannot_be_kept_is_named(capsys):
+    audit()
+    FILE.with_name(WRITTEN).unlink()  # as a release left it
+    edit({"guidance": 1.0})
+    audit()
+    assert "models.wan.guidance was 1.0 and is 5.0" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize("keys", [{"dtype": "half"}, {"vae": "tiling"}, {"adapters": ["lora"]}, {"gudiance": 1}])
+def test_a_wrong_edit_gets_an_error(keys):
+    audit()
+    edit(keys)
+    with pytest.raises(VidmemError, match=next(iter(keys))):
+        audit()
+
+
+def test_audit_and_invert_take_the_same_options():
+    options = "--model m --adapter a --size 8x8 --frames 5 --fps 8 --steps 4 --sampler S --guidance 0 --argument a=1"
+    options += " --dtype float16 --offload --device cuda"
+    audited, inverted = (vars(parse(f"{start} {options}".split())) for start in ("audit --training clips", "invert clips"))
+    for key in OF_MODEL.keys() - set(PROMPTING):
+        assert audited[key] == inverted[key] is not None
+
+
+@pytest.mark.parametrize(
+    ("keys", "offload"), [({}, "sequential"), ({"offload": "none"}, "none"), ({"device_map": "cuda"}, "none")]
+)
+def test_a_job_offloads_a_configured_model_that_does_not_fit_its_gpu(keys, offload, monkeypatch, counts):
+    audit()
+    edit({"path": "wan"} | keys)
+    stated = yaml.safe_load(FILE.read_text())
+    job = SimpleNamespace(config=completed_config(stated) | {FITTED: models_to_fit(stated)}, resources={"gpu": 1})
+    monkeypatch.setattr(fitted_models, "parameter_counts", lambda *_: counts)
+    monkeypatch.setattr(fitted_models, "claim_device", lambda *_: Device("cuda", "0"))
+    monkeypatch.setattr("torch.cuda.device_count", lambda: 0)
+    cards(16)
+    fitted_models.claim_for_models(job, "wan")
+    model = job.config["models"]["wan"]
+    assert (model["dtype"], model["offload"], model["vae"]) == ("float32", offload, {})
+
+
+def test_an_inversion_fits_its_card_and_goes_on_in_its_number_format(tmp_path):
+    cards(12)
+    prepared = call.prepare("clips", "wan", None, Options(frames=5), tmp_path)
+    cost = prepared.cost("cuda")
+    assert (cost.dtype, cost.offload, cost.fits) == ("bfloat16", "model", True)
+    Path("inversions").mkdir()
+    Path("inversions/one.checkpoint").touch()
+    Path("model.json").write_text(json.dumps({"path": prepared.settings.inversion["path"]}))
+    Path(call.LOADING).write_text('{"dtype": "float32"}')
+    cost = call._with_stored_dtype(prepared, tmp_path).cost("cuda")
+    assert (cost.dtype, cost.offload) == ("float32", "sequential")
+
+
+def test_invert_takes_a_gpu_that_no_job_holds(root):
+    program = (
+        "import os; from vidmem._cli.invert_command import _claim_gpu; _claim_gpu(); print(os.getenv('CUDA_VISIBLE_DEVICES'))"
+    )
+    environment = os.environ | {"CUDA_VISIBLE_DEVICES": "0,1", "PYTHONPATH": str(root / "workflow_scripts")}
+    with try_lock("0"):
+        assert subprocess.check_output([sys.executable, "-c", program], env=environment, text=True) == "1\n"

@@ -1,0 +1,88 @@
+"""Fit the models of a configuration to a device: for the line before the first job, and again in each job on its own GPU."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from contextlib import suppress
+from typing import Any
+
+from ..._base.logs import LOGGER
+from ..._base.machine.devices import Device, claim_device, claim_for_generation, torch_device
+from ..._config.audit import Audit
+from ..._config.schema import Config
+from ..._models.saved_files import find_model, hub_cache, parameter_counts, with_commits
+from ...errors import VidmemError
+from ..loading.choice import Loading, configured_loading, loading_line
+from ..loading.generation import Generation, is_placed_by_others
+from ..loading.machines import UNSEEN_GPU, Machine, machine_of
+
+NAMES = "{names}"
+"""Stands in a line for the models that it is about."""
+
+
+def fit_model(config: Config, name: str, machine: Machine) -> tuple[str, str]:
+    """The offload of a model or an inversion on a device, and the line that says how it is loaded, with NAMES in it."""
+    audit = Audit(config)
+    model = with_commits(audit.model(name), f"{audit.root}/models/{name}.json")
+    stated = configured_loading(config, name)
+    loading = Loading(**stated)
+    if model.get("function"):
+        return loading.offload, f"Loading {NAMES} on {machine.name}, as its function builds it."
+    folder = find_model(model["path"], model["revision"], hub_cache())
+    counts: dict[str, int] = {}
+    with suppress(VidmemError, OSError):  # the checks and the job say what is wrong with the files
+        counts = parameter_counts(folder, model["variant"]) if folder else {}
+    if folder is None or not counts:
+        is_open = "offload" not in stated and machine.device == "cuda"
+        advice = "Its weights are not here yet; a job offloads them if they do not fit." if is_open else ""
+        return loading.offload, loading_line(NAMES, loading, machine, advice=advice)
+    if is_placed_by_others(model, folder):
+        return loading.offload, loading_line(NAMES, loading, machine, advice="It is quantized, or diffusers places it.")
+    if name in config["inversions"]:
+        from .inversion_cost import inversion_cost  # it loads pandas
+
+        if cost := inversion_cost(model, folder, counts, machine, stated):
+            return cost.offload, cost.line(NAMES)
+    generation = Generation(model, folder, counts, machine)
+    loading = generation.choose(stated)
+    return loading.offload, generation.line(NAMES, loading, "dtype:")
+
+
+def loading_lines(config: Config, names: Iterable[str], machine: Machine) -> list[str]:
+    """How some models are loaded. Those that are loaded alike share a line."""
+    models: dict[str, list[str]] = {}
+    for name in names:
+        models.setdefault(fit_model(config, name, machine)[1], []).append(name)
+    return [line.replace(NAMES, ", ".join(alike)) for line, alike in models.items()]
+
+
+def claim_for_models(job: Any, *names: str, only_generates: bool = False) -> Device:
+    """Claim the device of a job, and set the offload of its models in `job.config` so that they fit. Errors: see claim_device.
+
+    Args:
+        job: the object `snakemake` of its script.
+        names: its models or inversions; by default all models that generate here.
+        only_generates: whether the GPU of a Mac will do.
+    """
+    config = job.config
+    claim = claim_for_generation if only_generates else claim_device
+    device = claim(config["device"], job.resources.get("gpu", 0))
+    if torch_device(device) != "cuda":
+        return device
+    audit = Audit(config)
+    machine = _claimed_gpu()
+    for name in names or audit.prompted:
+        offload, line = fit_model(config, name, machine)
+        LOGGER.info("%s", line.replace(NAMES, name))
+        if offload != "none":
+            audit.model(name)["offload"] = offload
+    return device
+
+
+def _claimed_gpu() -> Machine:
+    """The GPU of this job. Torch knows it best: the driver has another order, and lists no part of a divided GPU."""
+    import torch
+
+    if not torch.cuda.device_count():
+        return machine_of("cuda", UNSEEN_GPU)
+    return Machine("cuda", torch.cuda.mem_get_info()[1], "this GPU")
