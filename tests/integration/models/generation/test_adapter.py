@@ -253,6 +253,23 @@ def test_a_sample_outlasts_a_gpu_that_is_full_for_a_moment(adapter, monkeypatch)
     assert [sample.status for batch in adapter.generate(REQUESTS[:1]) for sample in batch] == ["ok"]
 
 
+def test_a_batch_beyond_the_limit_of_a_kernel_is_halved(adapter, monkeypatch):
+    call = adapter._call
+    most = 1
+
+    def limited(requests):
+        if len(requests) > most:
+            raise RuntimeError("CUDA error: invalid configuration argument")
+        return call(requests)
+
+    monkeypatch.setattr(adapter, "_call", limited)
+    monkeypatch.setattr(adapter, "batch", 2)
+    assert [[sample.status for sample in batch] for batch in adapter.generate(REQUESTS[:2])] == [["ok"], ["ok"]]
+    most = 0
+    with pytest.raises(RuntimeError, match="Expected tensors within the size limits"):
+        list(adapter.generate(REQUESTS))
+
+
 def test_a_gpu_that_fails_is_no_fault_of_a_prompt(adapter, monkeypatch):
     def failing(requests):
         raise RuntimeError("CUDA error: an illegal memory access was encountered")

@@ -46,6 +46,11 @@ THREADS = Fault("to start one more thread", "raise the limit of processes (ulimi
 DISK = Fault("room on the disk", "make room, also in the folder for temporary files (TMPDIR)", False)
 STORAGE = Fault("a file system that answers", "check the connection to the file server, or mount it again", True)
 GPU = Fault("a GPU that works", "check the GPU and its driver with nvidia-smi, or use the CPU", False)
+KERNEL_LIMIT = Fault(
+    "tensors within the size limits of CUDA and cuDNN",
+    "use a smaller batch, a smaller size or fewer frames, or let the autoencoder decode in tiles",
+    True,
+)
 NETWORK = Fault("a network that computes", "check the installation of torch or ONNX Runtime, or use another device", False)
 
 BY_ERRNO = {
@@ -69,7 +74,12 @@ GPU_FAILED = re.compile(
     r"|CU(DNN|BLAS)_STATUS_|AcceleratorError|No (CUDA|HIP) GPUs|NVIDIA driver",
     re.IGNORECASE,
 )
+TOO_LARGE = re.compile(
+    r"CUDNN_STATUS_NOT_SUPPORTED(?!_(ARCH|INCOMPATIBLE|RUNTIME|SUBLIBRARY))"  # these four concern the installation
+    r"|invalid configuration argument|less than INT_MAX elements|32-bit index math|canUse32BitIndexMath"
+)
 BY_WORDS = {
+    TOO_LARGE: KERNEL_LIMIT,
     GPU_FAILED: GPU,
     re.compile(r"can't start new thread|pthread_create|can't spawn new thread|resource temporarily unavailable", re.I): THREADS,
     re.compile(r"too many open files|system error number 24\b", re.I): OPEN_FILES,
@@ -128,6 +138,11 @@ def fault_of(error: BaseException) -> Fault | None:
 def is_out_of_memory(error: BaseException) -> bool:
     """Whether an error means that the memory of the host or of a GPU ran out."""
     return fault_of(error) in (MEMORY, GPU_MEMORY)
+
+
+def is_too_large(error: BaseException) -> bool:
+    """Whether an error means that the tensors of a call are too large: for the memory, or for a kernel of the GPU."""
+    return fault_of(error) in (MEMORY, GPU_MEMORY, KERNEL_LIMIT)
 
 
 def may_pass(error: BaseException) -> bool:

@@ -18,7 +18,7 @@ import numpy as np
 import torch
 
 from ..._base.logs import LOGGER
-from ..._base.machine.faults import is_out_of_memory, raise_if_machine_fault
+from ..._base.machine.faults import is_too_large, raise_if_machine_fault
 from ...errors import VidmemError
 from ..generation.adapter import PipelineAdapter, Request, find_denoiser
 from ..generation.denoiser_calls import DenoiserCall
@@ -175,7 +175,7 @@ class CalledModel:
             try:
                 return work()
             except (RuntimeError, MemoryError) as error:
-                if not (may_tile and can_tile and is_out_of_memory(error)):
+                if not (may_tile and can_tile and is_too_large(error)):
                     raise
             LOGGER.warning("out of memory with one sample: the autoencoder goes on in tiles")
             self.uses_tiling = True

@@ -14,7 +14,7 @@ import torch
 from PIL import Image
 
 from ..._base.logs import LOGGER
-from ..._base.machine.faults import PAUSES_S, is_out_of_memory, raise_if_machine_fault
+from ..._base.machine.faults import PAUSES_S, is_out_of_memory, is_too_large, raise_if_machine_fault
 from ..._base.machine.number_formats import check_precision
 from ..._base.seeding import seed_of, torch_stream
 from ..._base.step_times import StepTimes
@@ -170,23 +170,24 @@ class PipelineAdapter:
         return [self._failed(request, "out of memory at one sample a call")]
 
     def _tried(self, batch: list[Request], call: BatchCall) -> list[Sample] | None:
-        """The samples of a batch; None if it does not fit into memory."""
+        """The samples of a batch; None if it does not fit into memory, or if several samples are too many for a kernel."""
         try:
             return call(batch)
         except VidmemError:
             raise  # the setting is wrong for every request
         except Exception as error:  # a pipeline may raise anything; other requests go on
             self.pipeline.maybe_free_model_hooks()  # an offloaded network has stayed on the GPU
+            if len(batch) > 1 and is_too_large(error):
+                return None
             if not out_of_memory(error):
                 return self._one_by_one(batch, error, call)
-            if len(batch) == 1:
-                check_decoder(self.pipeline, error, "models.<name>.vae", "vae: {tiling: true}")
+            check_decoder(self.pipeline, error, "models.<name>.vae", "vae: {tiling: true}")
             return None
 
     def halve(self, size: int) -> None:
         """Halve the batch from now on, after `size` samples did not fit into memory."""
         self.batch = max(1, size // 2)
-        LOGGER.warning("out of memory with %d samples a call: going on with %d", size, self.batch)
+        LOGGER.warning("out of memory, or beyond a kernel's limit, with %d samples a call: going on with %d", size, self.batch)
         free_memory()
 
     def _one_by_one(self, requests: list[Request], error: Exception, call: BatchCall) -> list[Sample]:

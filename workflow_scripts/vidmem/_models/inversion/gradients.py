@@ -10,7 +10,7 @@ import psutil
 import torch
 
 from ..._base.logs import LOGGER
-from ..._base.machine.faults import is_out_of_memory
+from ..._base.machine.faults import is_too_large
 from ..generation.adapter import find_denoisers
 from ..generation.memory import free_memory
 from ..network_cost import LEANEST, NetworkCost, network_cost, passes_that_fit
@@ -78,7 +78,7 @@ class Gradients:
                 with self.differentiating():
                     return self._added_up(losses, rows, weight, penalty, free)
             except (RuntimeError, MemoryError) as error:
-                if not is_out_of_memory(error) or self.passes == LEANEST:
+                if not is_too_large(error) or self.passes == LEANEST:
                     raise
             self.passes = self.passes.leaner()  # only now, because the error held the tensors of the failed pass
             LOGGER.warning("out of memory: going on with %s", self.passes)

@@ -12,7 +12,7 @@ import diffusers
 import numpy as np
 import torch
 
-from ..._base.machine.faults import is_out_of_memory
+from ..._base.machine.faults import is_too_large
 from ...errors import VidmemError
 from ..denoising.dry_runs import undisturbed
 from ..denoising.initial_noise import NoiseDraws
@@ -118,7 +118,7 @@ def _in_batches(
             first += len(batch)
             continue
         except (RuntimeError, MemoryError) as error:
-            if not is_out_of_memory(error) or len(batch) == 1:
+            if not is_too_large(error) or len(batch) == 1:
                 raise
         model.adapter.halve(len(batch))  # only now, because the error held the tensors of the failed call
     return made
