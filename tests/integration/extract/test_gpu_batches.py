@@ -60,6 +60,13 @@ def files(tmp_path_factory):
     return folder
 
 
+def test_raft_gets_no_more_large_frames_than_cudnn_takes(files, calls):
+    frames = np.broadcast_to(np.arange(13, dtype=np.uint8)[:, None, None, None], (13, 480, 832, 3))
+    flows = flow.clip_flows(frames, flow.load_estimator("raft-small", files / "raft.pt", "cuda"), 256, 64)
+    assert len(flows) == 12
+    assert [len(batch) for batch in calls["raft"]] == [6, 6]  # 11 pairs of 60 x 104 cells would exceed 65,535
+
+
 def features_on(device, files, calls):
     source = folder_source(files / "videos", fps=8, fit="crop")
     corpus = {"frames": 8, "size": [64, 64], "min_information": 0, "sources": [source]}

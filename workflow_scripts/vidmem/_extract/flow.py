@@ -105,16 +105,21 @@ class _Raft:
 
     def flows(self, frames: Sequence[np.ndarray]) -> Iterator[np.ndarray]:
         """The flow from each frame to the next. That of a repeated frame is 0, where RAFT would give noise."""
+        from .raft_correlation import pairs_at_once
+
         pairs = list(pairwise(frames))
         moving = [index for index, pair in enumerate(pairs) if not np.array_equal(*pair)]
-        batches = np.array_split(moving, math.ceil(len(moving) / self._batch)) if moving else []
+        batches = []
+        if moving:
+            most = min(self._batch, pairs_at_once(*frames[0].shape[:2]))
+            batches = np.array_split(moving, math.ceil(len(moving) / most))
         estimated = (flow for batch in batches for flow in self._estimate(np.array([pairs[index] for index in batch])))
         for index, (frame, _) in enumerate(pairs):
             yield next(estimated) if index in moving else np.zeros((2, *frame.shape[:2]), np.float32)
 
 
 def raft_network(name: str) -> torch.nn.Module:
-    """torchvision's RAFT with random weights.
+    """torchvision's RAFT with random weights, for frames of any size.
 
     Args:
         name: 'raft_small' or 'raft_large'.
@@ -127,7 +132,11 @@ def raft_network(name: str) -> torch.nn.Module:
     except (ImportError, RuntimeError) as error:
         hint = add_package("torchvision")
         raise VidmemError("torchvision", error, f"flow.estimator: {name}", hint) from error
-    return getattr(optical_flow, name)(weights=None, progress=False)
+    from .raft_correlation import BoundedCorrelation
+
+    network = getattr(optical_flow, name)(weights=None, progress=False)
+    network.corr_block = BoundedCorrelation(network.corr_block)
+    return network
 
 
 def _import_optical_flow() -> ModuleType:
