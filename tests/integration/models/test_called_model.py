@@ -225,6 +225,20 @@ def test_a_reversed_velocity_and_time_are_served():
     assert np.abs(ours.astype(int) - pipeline_samples(model, starts, [model.request("", None)], [1.0], 1)).max() <= 1
 
 
+def test_too_many_latents_for_the_memory_are_decoded_in_parts_and_without_tiles():
+    model = model_for(built("StableDiffusionPipeline"), "StableDiffusionPipeline")
+    latents = torch.randn(5, *model.shape, generator=torch.Generator().manual_seed(0))
+    expected = np.concatenate([model.decode(part) for part in latents.split(2)])
+
+    def full(decoder, given):
+        if len(given[0]) > 2:
+            raise torch.OutOfMemoryError("CUDA out of memory")
+
+    model.autoencoder.decoder.register_forward_pre_hook(full)
+    np.testing.assert_array_equal(model.decode(latents), expected)
+    assert not model.uses_tiling
+
+
 def test_an_autoencoder_that_runs_out_of_memory_goes_on_in_tiles():
     model = model_for(built("StableDiffusionPipeline"), "StableDiffusionPipeline")
 

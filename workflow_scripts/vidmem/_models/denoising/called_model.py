@@ -10,7 +10,7 @@ import copy
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
-from functools import cached_property
+from functools import cached_property, partial
 from typing import Any, TypeVar
 
 import cv2
@@ -33,6 +33,8 @@ from .observation import STEPS, experts_at, observe
 Result = TypeVar("Result")
 TRIAL_PROMPT = "a prompt of some words"
 """It shows which arguments of the denoiser depend on the prompt, and whether their length does."""
+DECODED_PIXELS = 2**21
+"""Most pixels that are decoded together: eight images of 512 x 512, for which Stable Diffusion takes 6.4 GB in float32."""
 BY_SCHEDULER = {"eta": 0.0, "own_sampler": False}
 """Arguments of a call by which its scheduler draws the samples, and without the noise that DDIM may add."""
 
@@ -64,6 +66,7 @@ class CalledModel:
         self.size, self.frames, self.video = (spec.size[0], spec.size[1]), spec.frames, spec.frames > 1
         self.given_frames = spec.given_frames or int(bool(spec.first_frame))
         self.uses_tiling, self._guidance = False, 1.0
+        self._decoded_at_once = max(1, DECODED_PIXELS // (self.frames * self.size[0] * self.size[1]))
         self.trial_prompts = list(getattr(self.pipeline, "trial_prompts", ()) or ("", TRIAL_PROMPT))
         try:
             with self.guided(1.0, STEPS) as unguided:
@@ -150,7 +153,7 @@ class CalledModel:
         return self.observed.layout.from_codes(self.with_autoencoder(lambda: self._codes(frames)))
 
     def decode(self, samples: torch.Tensor) -> np.ndarray:
-        """Decode latents [N, *shape] to frames uint8 [N, T, H, W, 3]; T is 1 for images.
+        """Decode latents [N, *shape] to frames uint8 [N, T, H, W, 3]; T is 1 for images. If memory runs out, fewer go together.
 
         Raises:
             VidmemError: the model is given frames, which are no part of these latents.
@@ -160,7 +163,16 @@ class CalledModel:
         if self.given_frames:
             hint = "sampler: pipeline"
             raise VidmemError("a model that starts from noise alone", "given frames", type(self.pipeline).__name__, hint)
-        return self.with_autoencoder(lambda: self._decoded(self.observed.layout.to_codes(samples)))
+        codes = self.observed.layout.to_codes(samples)
+        decoded: list[np.ndarray] = []
+        while len(batch := codes[len(decoded) :][: self._decoded_at_once]):
+            try:
+                decoded.extend(self.with_autoencoder(partial(self._decoded, batch), may_tile=len(batch) == 1))
+            except (RuntimeError, MemoryError) as error:
+                if len(batch) == 1 or not is_too_large(error):
+                    raise
+                self._decoded_at_once = len(batch) // 2
+        return np.stack(decoded)
 
     def reconstruct(self, frames: np.ndarray) -> np.ndarray:
         """Frames uint8 [T, H, W, 3] after encoding and decoding. No sample can be expected to come closer to them."""
