@@ -146,6 +146,7 @@ inversions:
     revision: b940f670f0eda2d07fbb75229e779da1ad11eb80
     preset: sd3
     slots: 1
+    offload: model  # its weights take 33 GB in float32
 
 # The preset for the samples. The inversions follow the official code: the largest SSCD network at 32, 256 and 320 pixels.
 descriptors: {preset: sscd-mixup-320, batch: 64}

@@ -1,5 +1,6 @@
 # Video diffusion transformers against OpenVid-1M: CogVideoX, LTX-Video, Wan 2.1, HunyuanVideo, Mochi 1, Latte.
 # None discloses its training data, so a match is evidence but its absence is not. Use a better corpus if you know one.
+# HunyuanVideo and Mochi need a GPU of 40 GB, and the others one of 24 GB: docs/reference/gpu-memory.md.
 # Requirements:   vidmem preflight configs/video-dit.yaml
 # Cost:           vidmem estimate configs/video-dit.yaml
 run: video-dit
@@ -61,6 +62,7 @@ models:
     frames: 81
     fps: 16
     size: [480, 832]
+    offload: model  # else the weights leave too little of a 24 GB card for the autoencoder
   # Guidance-distilled: there is no unconditional pass to read magnitudes from (detection.extra_pass adds one).
   hunyuan:
     <<: *transformer
