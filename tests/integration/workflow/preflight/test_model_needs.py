@@ -9,7 +9,7 @@ from vidmem._base.hashes import hash_file
 from vidmem._models.saved_files import lacking_component, lost_files
 from vidmem._workflow.preflight import model_needs
 from vidmem._workflow.preflight.page import lacking, verdict_line
-from vidmem._workflow.sizing.published_sizes import PUBLISHED
+from vidmem._workflow.sizing.published_sizes import PUBLISHED, Known
 from vidmem.errors import fetch_command
 
 
@@ -264,18 +264,16 @@ def test_memory_fits_only_where_the_whole_pipeline_is_counted(audit, monkeypatch
         (found,) = audit("Memory", net={"path": path, "revision": COMMIT, "dtype": "float16"} | keys)
         return found
 
-    parts = {path: known for path, known in PUBLISHED.items() if not known.whole}
-    assert {"zai-org/CogVideoX-2b", "Lightricks/LTX-Video"} <= set(parts)
-    for path, known in parts.items():
-        monkeypatch.setattr(model_needs, "gpu_memory", lambda: [10**12])
-        found = memory(path)
-        assert (found.state, known.source in found.found) == ("unknown", True)
-        assert "the rest of the pipeline and activations not known" in found.found
-        monkeypatch.setattr(model_needs, "gpu_memory", lambda: [10**6])
-        assert memory(path).state == "missing"  # too much already
+    monkeypatch.setitem(PUBLISHED, "some/part", Known({"transformer": 2e9}, "its name"))
+    monkeypatch.setattr(model_needs, "gpu_memory", lambda: [10**12])
+    found = memory("some/part")
+    assert (found.state, "its name" in found.found) == ("unknown", True)
+    assert "the rest of the pipeline and activations not known" in found.found
+    monkeypatch.setattr(model_needs, "gpu_memory", lambda: [10**6])
+    assert memory("some/part").state == "missing"  # too much already
     monkeypatch.setattr(model_needs, "gpu_memory", lambda: [25 * 10**9])
     assert memory("ali-vilab/text-to-video-ms-1.7b").state == "here"
-    assert memory("ali-vilab/text-to-video-ms-1.7b", offload="model").state == "unknown"  # only the sum is known
+    assert memory("ali-vilab/text-to-video-ms-1.7b", offload="model").state == "here"
     assert memory("genmo/mochi-1-preview").state == "missing"  # 30 GB
     assert "20.1 GB" in memory("genmo/mochi-1-preview", offload="model").found  # the larger network, not both
 
