@@ -43,7 +43,7 @@ def test_few_prompts_get_few_shards():
 
 def test_an_inversion_has_work_for_every_gpu():
     inversion = {"corpus": "films", "pipeline": "StableDiffusionPipeline", "path": "absent", "preset": "general"}
-    inversion |= {"size": [512, 512], "images_each": 20}
+    inversion |= {"size": [256, 256], "images_each": 20}
     shards = len(sized(generating(0.01, inversions={"inverted": inversion}), available=Gpus(8)).sample_shards)
     assert shards % 8 == 0
 
