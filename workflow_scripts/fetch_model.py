@@ -4,15 +4,21 @@ from pathlib import Path
 
 from vidmem._base.logs import start_logging
 from vidmem._base.store import save_json
+from vidmem._compat.conversions import read_object
 from vidmem._config.audit import Audit
 from vidmem._config.model_locations import hub_repository, parts_of
+from vidmem._models.saved_files import earlier_record
 
 
 def fetch_model(path: str, revision: str | None, parts: dict, destination: Path, variant: str | None = None) -> None:
     from vidmem._models.download import record_of_files
 
-    record = record_of_files(path, revision, parts, variant)
-    save_json(destination, record | {"variant": variant} if hub_repository(path) else record)
+    earlier = read_object(earlier_record(destination))
+    record = record_of_files(path, revision, parts, variant, earlier)
+    if hub_repository(path) and record != earlier:  # a record of 0.6.0 has every variant, and states none
+        record["variant"] = variant
+    save_json(destination, record)
+    earlier_record(destination).unlink(missing_ok=True)
 
 
 if "snakemake" in globals():

@@ -11,11 +11,11 @@ import pytest
 
 import fetch_model
 from refusals import refused
-from vidmem._models.download import download
+from vidmem._models.download import OF_A_BASE, download, record_of_files
 from vidmem._models.fingerprint import model_fingerprint
 from vidmem._models.pipeline_classes import pipeline_class
 from vidmem._models.saved_files import digest_model, lacking_files
-from vidmem._workflow.reruns.records import RECORD_CHECKS
+from vidmem._workflow.reruns.records import RECORD_CHECKS, keep_model_records
 from vidmem.errors import VidmemError
 
 INDEX = {"_class_name": "P", "unet": ["diffusers", "U"], "scheduler": ["diffusers", "S"], "safety_checker": [None, None]}
@@ -163,3 +163,57 @@ def test_another_variant_is_fetched_unless_a_release_has_fetched_all(tmp_path, m
 def test_a_diffusers_without_modelscopes_pipeline_is_told_which_version_has_it(monkeypatch):
     monkeypatch.setattr("diffusers.TextToVideoSDPipeline", None)
     refused(lambda: pipeline_class("TextToVideoSDPipeline"), "diffusers==0.42.1")
+
+
+LEFTOVERS = [
+    *("model.onnx_data", "model.onnx.data", "onnx/down_blocks.0.weight", "openvino_model.xml", "tf_model.h5", "model-Q4.gguf"),
+    *("optimizer.pt", "ema.pth", "old.safetensors", "checkpoint-5/model.safetensors", "model.fp16.safetensors", "demo.mp4"),
+]
+
+
+def files_in(folder):
+    return {path.relative_to(folder).as_posix() for path in folder.rglob("*") if path.is_file()}
+
+
+@pytest.mark.parametrize(("home", "wanted"), [("vae/", None), ("vae/", OF_A_BASE), ("", None)])
+def test_other_formats_and_leftovers_are_not_fetched(home, wanted, tmp_path, monkeypatch):
+    names = ["config.json", "model.safetensors", "merges.txt", "spiece.model", "chat_template.jinja"]
+    loaded = {f"{home}{name}": "{}" for name in names}
+    if home:
+        loaded["model_index.json"] = json.dumps({"vae": ["diffusers", "V"]})
+    serve(loaded | {f"{home}{name}": "w" for name in LEFTOVERS}, tmp_path, monkeypatch)
+    assert files_in(download("org/net", "0" * 40, wanted)) == set(loaded)
+
+
+def test_own_code_gets_its_data_but_no_exports(tmp_path, monkeypatch):
+    serve(OWN | {"unet/means.npy": "m", "unet/model.onnx_data": "w"}, tmp_path, monkeypatch)
+    assert files_in(download("org/net", "0" * 40)) - set(OWN) == {"unet/means.npy"}
+
+
+@pytest.mark.parametrize(
+    ("loaded", "other", "is_named"),
+    [("learned_embeds", "learned_embeds-steps-5", False), ("cat", "checkpoint-5/cat", False), ("cat[1]", "cat1", True)],
+)
+def test_only_one_file_of_a_training_is_fetched(loaded, other, is_named, root, tmp_path, monkeypatch):
+    file = f"{loaded}.safetensors"
+    serve({file: "w", f"{other}.safetensors": "w"}, tmp_path, monkeypatch)
+    place = {"path": "org/net", "revision": "0" * 40, "weight_name": file if is_named else None}
+    record_of_files(str(root / "reference_models/text-to-image"), None, {"words.0": place})
+    assert files_in(tmp_path) == {file}
+
+
+@pytest.mark.parametrize("stated", [{}, {"variant": None}])
+def test_a_stored_record_with_unused_files_outlives_the_cache(stated, tmp_path, monkeypatch):
+    repository = APART | {"unet/model.onnx_data": "w"}
+    serve(repository, tmp_path / "old", monkeypatch)
+    (download("org/net", "0" * 40) / "unet/model.onnx_data").write_text("w")
+    stored = record_of_files("org/net", "0" * 40, {}) | stated
+    assert "unet/model.onnx_data" in stored["files"]
+    record = tmp_path / "net.json"
+    record.write_text(json.dumps(stored))
+
+    keep_model_records([SimpleNamespace(rule_name="fetch_model", output=[record])])
+    record.unlink()
+    serve(repository, tmp_path / "new", monkeypatch)
+    fetch_model.fetch_model("org/net", "0" * 40, {}, record)
+    assert json.loads(record.read_text()) == stored

@@ -5,7 +5,8 @@ Only the fetch stage and the conversion download. Every other stage reads the fi
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+import glob
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
@@ -13,15 +14,21 @@ from typing import Any
 import huggingface_hub
 from huggingface_hub.errors import HfHubHTTPError
 
+from .._compat.conversions import read_object
 from .._config.model_locations import check_place, hub_repository
 from ..errors import VidmemError
 from .fingerprint import BASE_PARTS, model_fingerprint, part_fingerprint
 from .named_function import is_code
-from .saved_files import WEIGHTS, subfolders_of, variants_of, weight_files
+from .saved_files import ALONE, WEIGHTS, subfolders_of, variants_of, weight_files
 from .saved_index import CLASSIC, MODULAR, OWN_BLOCKS, index_file
 
 UNUSED = ["*.bin", "*.ckpt", "*.msgpack", "*.onnx", "*.pb"]
-AT_THE_TOP = ["config.json", "scheduler_config.json", "diffusion_pytorch_model*.safetensors"]
+"""Files that are never downloaded."""
+BESIDE_WEIGHTS = ["*.json", "*.txt", "*.model", "*.spm", "*.tiktoken", "*.tokenizer", "*.jinja", "adapter_model.safetensors"]
+"""What diffusers and transformers load beside a component's weights: settings, vocabularies, chat templates and an adapter."""
+EXPORTS = ["*.onnx?data*", "*openvino*", "*.h5", "*.ot", "*.tflite", "*.gguf", "*.engine", "*.mlmodel*", "*.mlpackage/*"]
+"""Weights for other runtimes, which not even a repository's own code gets."""
+AT_THE_TOP = ["config.json", "scheduler_config.json", "diffusion_pytorch_model.safetensors.index*.json"]
 """Files of a component that lies beside model_index.json without a folder of its own, as in google/ddpm-cifar10-32."""
 OWN_CODE = ["*.py", OWN_BLOCKS]
 """Code of a repository. It is downloaded whether it may run or not, so that somebody can read it, and its hash is recorded."""
@@ -36,7 +43,13 @@ HINTS = {
 """Hint for an error of the hub, by its class. For any other error the hint is to give a folder."""
 
 
-def record_of_files(path: str, revision: str | None, components: Mapping[str, Mapping], variant: str | None = None) -> dict:
+def record_of_files(
+    path: str,
+    revision: str | None,
+    components: Mapping[str, Mapping],
+    variant: str | None = None,
+    earlier: Mapping[str, Any] | None = None,
+) -> dict:
     """Bring a model to this machine, and return the hashes of all its files.
 
     Args:
@@ -44,6 +57,7 @@ def record_of_files(path: str, revision: str | None, components: Mapping[str, Ma
         revision: commit of a hub repository; None for the newest, which is looked up.
         components: parts of the model that lie in other places, as model_locations.parts_of names them.
         variant: see download.
+        earlier: the record that this one replaces.
 
     Returns:
         path, revision, files (relative name -> SHA-256). If there are `components`: also components, name -> the same three
@@ -52,15 +66,41 @@ def record_of_files(path: str, revision: str | None, components: Mapping[str, Ma
     Raises:
         VidmemError: the model cannot be downloaded, or lacks files.
     """
-    revision = commit_of(path, revision)
-    files = model_fingerprint(fetched_folder(path, revision, variant=variant))
-    record: dict[str, Any] = {"path": path, "revision": revision, "files": files}
+    earlier = earlier or {}
+    parts = {}
     for name, place in components.items():
         pinned = {**place, "revision": commit_of(place["path"], place["revision"])}
-        wanted = [pinned["weight_name"] or "*.safetensors", "adapter_config.json"] if "weight_name" in place else None
-        files = part_fingerprint(fetched_folder(place["path"], pinned["revision"], wanted), place)
-        record.setdefault("components", {})[name] = {**pinned, "files": files}
-    return record
+        folder = _fetched_part(pinned)
+        _restore(earlier.get("components", {}).get(name, {}), pinned, folder)
+        parts[name] = {**pinned, "files": part_fingerprint(folder, place)}
+    record: dict[str, Any] = {"path": path, "revision": commit_of(path, revision)}
+    folder = fetched_folder(path, record["revision"], variant=variant)
+    if earlier.get("variant", variant) == variant:
+        _restore(earlier, record, folder)
+    record["files"] = model_fingerprint(folder)
+    return record | {"components": parts} if parts else record
+
+
+def _fetched_part(place: Mapping[str, Any]) -> Path:
+    """The folder of a part of a model. The repository of an adapter may hold every checkpoint of its training, too."""
+    path = place["path"]
+    if "weight_name" not in place or not hub_repository(path):
+        return fetched_folder(path, place["revision"])
+    for name in [place["weight_name"]] if place["weight_name"] else [f"{stem}.safetensors" for stem in ALONE]:
+        folder = fetched_folder(path, place["revision"], [glob.escape(name), "adapter_config.json"])
+        if place["weight_name"] or (folder / name).is_file():
+            return folder
+    with hub_errors(path):
+        return _snapshot(path, place["revision"], ["*.safetensors"], ["*/*"])
+
+
+def _restore(earlier: Mapping[str, Any], place: Mapping[str, Any], folder: Path) -> None:
+    """Download what else an earlier record of the same commit names. With another record, samples would be made again."""
+    if not place["revision"] or any(earlier.get(key) != place.get(key) for key in ("path", "revision", "weight_name")):
+        return
+    if lost := [glob.escape(name) for name in earlier["files"] if not (folder / name).is_file()]:
+        with hub_errors(place["path"]):
+            _snapshot(place["path"], place["revision"], lost)
 
 
 def commit_of(path: str, revision: str | None) -> str | None:
@@ -92,7 +132,8 @@ def download(repository: str, revision: str | None, wanted: list[str] | None = N
     other versions.
 
     Args:
-        wanted: patterns of the files to download; None for the components and the code.
+        wanted: patterns of the files to download, in which 'vae/*' means what is loaded of that component.
+            None for all components and the code.
         variant: of the components' weights, such as 'fp16'; None for the plain ones.
 
     Raises:
@@ -101,23 +142,37 @@ def download(repository: str, revision: str | None, wanted: list[str] | None = N
     if revision is None:
         raise VidmemError("a folder with model_index.json, or a revision", repository, "config key models.<name>.path")
     with hub_errors(repository):
-        folder = _snapshot(repository, revision, wanted or [CLASSIC, MODULAR])
         if wanted:
-            return folder
-        if not index_file(folder).is_file():
-            return _with_weights(repository, revision, None, {"": variant})  # the repository holds a single component
+            homes = [pattern.removesuffix("*") for pattern in wanted if pattern.endswith("/*")]
+            files = [pattern for pattern in wanted if not pattern.endswith("/*")]
+            return _with_weights(repository, revision, files + _beside_weights(homes), dict.fromkeys(homes, variant))
+        folder = _snapshot(repository, revision, [CLASSIC, MODULAR, *OWN_CODE])
+        if not index_file(folder).is_file():  # the repository holds a single component
+            return _with_weights(repository, revision, BESIDE_WEIGHTS, {"": variant})
         variants = {f"{name}/": variant or own for name, own in variants_of(folder).items()}
-        _with_weights(repository, revision, [f"{home}*" for home in variants] + OWN_CODE, variants)
+        custom = [f"{home}*" for home in variants if _is_read_by_own_code(folder, home)]
+        _with_weights(repository, revision, _beside_weights(variants) + custom, variants)
         apart = all((folder / name).is_dir() for name in subfolders_of(folder))
         return folder if apart else _with_weights(repository, revision, AT_THE_TOP, {"": variant})
 
 
-def _with_weights(repository: str, revision: str, patterns: list[str] | None, homes: Mapping[str, str | None]) -> Path:
-    """Download some files, but of the weights in some folders, such as 'unet/', only the variant that is loaded.
+def _beside_weights(homes: Iterable[str]) -> list[str]:
+    return [f"{home}{pattern}" for home in homes for pattern in BESIDE_WEIGHTS]
+
+
+def _is_read_by_own_code(folder: Path, home: str) -> bool:
+    """Whether a component or its pipeline is a class of the repository, which may open files of any name."""
+    has_own_pipeline = isinstance(read_object(index_file(folder)).get("_class_name"), list) or (folder / OWN_BLOCKS).is_file()
+    return has_own_pipeline or any((folder / home).glob("*.py"))
+
+
+def _with_weights(repository: str, revision: str, patterns: list[str], homes: Mapping[str, str | None]) -> Path:
+    """Download some files, and of the weights in some folders, such as 'unet/', only the variant that is loaded.
 
     Whether a component has a variant shows only once that was asked for. If it has not, the plain weights follow.
     """
-    folder = _snapshot(repository, revision, patterns, [f"{home}{stem}[.-]*safetensors" for home in homes for stem in WEIGHTS])
+    weights = [*EXPORTS, *(f"{stem}[.-]*safetensors" for stem in WEIGHTS)]
+    folder = _snapshot(repository, revision, patterns, [f"{home}{pattern}" for home in homes for pattern in weights])
     if whole := [f"{home}{stem}.{variant}.safetensors" for home, variant in homes.items() if variant for stem in WEIGHTS]:
         _snapshot(repository, revision, whole)
     loaded = []
@@ -138,7 +193,7 @@ def hub_errors(repository: str) -> Iterator[None]:
         raise VidmemError(f"repository {repository}", got, "fetch_model", hint) from error
 
 
-def _snapshot(repository: str, revision: str, patterns: list[str] | None, ignored: Sequence[str] = ()) -> Path:
+def _snapshot(repository: str, revision: str, patterns: list[str], ignored: Sequence[str] = ()) -> Path:
     found = huggingface_hub.snapshot_download(
         repository, revision=revision, allow_patterns=patterns, ignore_patterns=[*UNUSED, *ignored]
     )  # fmt: skip

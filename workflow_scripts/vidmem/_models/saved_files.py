@@ -54,6 +54,11 @@ def _snapshot(kind: str, repository: str, revision: str | None, cache: Path) -> 
     return folder if revision and folder.is_dir() else None
 
 
+def earlier_record(record: Path) -> Path:
+    """Where a record of the fetch stage is kept while its job runs again."""
+    return record.with_suffix(".earlier")
+
+
 def lost_files(record: Mapping, cache: Path) -> list[str]:
     """Files that a record of the fetch stage names and that no longer exist, for example because the hub's cache was emptied.
 

@@ -119,7 +119,8 @@ def saved_cost(inversion: Config, folder: Path, device: str, stated: Config) -> 
 
 def fetch_and_load(inversion: Config, device: Device, record: Path) -> InvertibleModel:
     """Load the model of an inversion. `record` gets the revisions and the hashes of its files."""
-    save_json(record, record_of_files(inversion["path"], inversion["revision"], parts_of(inversion), inversion["variant"]))
+    place = inversion["path"], inversion["revision"]
+    save_json(record, record_of_files(*place, parts_of(inversion), inversion["variant"], read_object(record)))
     return load_model(with_commits(inversion, record), device)
 
 

@@ -24,6 +24,7 @@ from ..run.outcome import undrawn_figures
 from ..run.rule_groups import READING, SAMPLE_READING
 from ..snakemake_internals.plan import Job
 from .finished import has_other_parameters
+from .records import keep_model_records
 from .shards import FootageShards
 
 Notes = dict[str, dict[str, Any]]
@@ -76,6 +77,7 @@ class InputContents:
     def note_planned(self) -> None:
         """Keep what this plan has learnt of its inputs, so that a killed run goes on in the same way."""
         self._shards.note_planned()
+        keep_model_records(self._run.plan.due())
         self._save()
 
     def note_finished(self) -> None:

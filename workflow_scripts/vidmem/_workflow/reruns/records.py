@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+import shutil
+from collections.abc import Callable, Iterable, Mapping
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -10,8 +11,16 @@ from typing import Any
 from ..._compat.conversions import read_object
 from ..._config.audit import Audit
 from ..._config.model_locations import parts_of
+from ..._models.saved_files import earlier_record
 from ...errors import VidmemError
 from ..snakemake_internals.plan import Job
+
+
+def keep_model_records(due: Iterable[Job]) -> None:
+    """Copy the records of models that are fetched again. The job needs them, and Snakemake removes them before it starts."""
+    for record in (Path(job.output[0]) for job in due if job.rule_name == "fetch_model"):
+        if record.is_file():
+            shutil.copyfile(record, earlier_record(record))
 
 
 def _same_model(audit: Audit, job: Job) -> bool:
