@@ -7,7 +7,9 @@ import json
 from types import SimpleNamespace
 
 import huggingface_hub
+import numpy as np
 import pytest
+from safetensors.numpy import save_file
 
 import fetch_model
 from refusals import refused
@@ -217,3 +219,11 @@ def test_a_stored_record_with_unused_files_outlives_the_cache(stated, tmp_path, 
     serve(repository, tmp_path / "new", monkeypatch)
     fetch_model.fetch_model("org/net", "0" * 40, {}, record)
     assert json.loads(record.read_text()) == stored
+
+
+def test_an_ip_adapter_of_the_hub_is_refused_before_its_base_is_fetched(tmp_path, monkeypatch):
+    serve(APART, tmp_path, monkeypatch)
+    save_file({"ip_adapter.1.to_k_ip.weight": np.ones(2)}, tmp_path / "model.safetensors")
+    place = {"path": "org/net", "revision": "0" * 40, "weight_name": None}
+    refused(lambda: record_of_files("org/net", "0" * 40, {"adapters.0": place}), "IP-Adapter")
+    assert files_in(tmp_path) == {"model.safetensors"}

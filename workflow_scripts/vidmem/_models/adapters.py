@@ -15,6 +15,7 @@ import torch
 
 from .._base.logs import LOGGER
 from ..errors import VidmemError
+from .adapter_files import MERGE, check_adapter_file, is_of_peft
 from .experts import expert_of
 from .networks.precision import is_quantized, main_dtype, networks_of
 from .networks.strict_loading import load_whole
@@ -31,7 +32,6 @@ OTHER_HALF = ("lora_B.weight", "lora.up.weight", "lora_up.weight")
 """The endings of the other half, in the order of PAIR."""
 METHODS = {"dora_scale": "DoRA", "lokr_": "LoKr", "hada_": "LoHa", "oft_": "OFT"}
 """Part of a tensor's name -> the method that has such tensors."""
-MERGE = "merge the adapter into the model with its trainer, and audit the merged model"
 
 
 def add(pipeline: DiffusionPipeline, adapters: Sequence[tuple[Path, float, str | None]]) -> None:
@@ -48,12 +48,11 @@ def add(pipeline: DiffusionPipeline, adapters: Sequence[tuple[Path, float, str |
     merges = all(main_dtype(part) == torch.float32 and not is_quantized(part) for part in changed)
     scales = {}
     for number, (file, scale, component) in enumerate(adapters):
+        check_adapter_file(file)
         name, header = f"adapter_{number}", [*read_header(file)]
-        # diffusion-pipe writes peft's configuration beside weights in the form of ComfyUI.
-        of_peft = (file.parent / "adapter_config.json").is_file() and any(key.startswith("base_model.") for key in header)
         with _as_transformer(pipeline, expert_of(file, component, networks)), warnings.catch_warnings():
             warnings.filterwarnings("ignore", "Already found a `peft_config`")  # peft asks whether several adapters are meant
-            load = partial(_add_peft if of_peft else _add_diffusers, pipeline, name=name)
+            load = partial(_add_peft if is_of_peft(file, header) else _add_diffusers, pipeline, name=name)
             finish = load_whole(load, file, "an adapter of this pipeline")
         layers = _layers(pipeline, name)
         _check_pairs(len(layers), header, file)

@@ -17,9 +17,10 @@ from huggingface_hub.errors import HfHubHTTPError
 from .._compat.conversions import read_object
 from .._config.model_locations import check_place, hub_repository
 from ..errors import VidmemError
+from .adapter_files import check_adapter_file
 from .fingerprint import BASE_PARTS, model_fingerprint, part_fingerprint
 from .named_function import is_code
-from .saved_files import ALONE, WEIGHTS, subfolders_of, variants_of, weight_files
+from .saved_files import ALONE, WEIGHTS, part_files, subfolders_of, variants_of, weight_files
 from .saved_index import CLASSIC, MODULAR, OWN_BLOCKS, index_file
 
 UNUSED = ["*.bin", "*.ckpt", "*.msgpack", "*.onnx", "*.pb"]
@@ -71,6 +72,8 @@ def record_of_files(
     for name, place in components.items():
         pinned = {**place, "revision": commit_of(place["path"], place["revision"])}
         folder = _fetched_part(pinned)
+        if name.startswith("adapters."):  # before the much larger download of its base
+            check_adapter_file(part_files({**place, "path": str(folder)})[0])
         _restore(earlier.get("components", {}).get(name, {}), pinned, folder)
         parts[name] = {**pinned, "files": part_fingerprint(folder, place)}
     record: dict[str, Any] = {"path": path, "revision": commit_of(path, revision)}

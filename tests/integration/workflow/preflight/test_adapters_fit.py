@@ -32,3 +32,36 @@ def test_a_network_of_another_kind_is_no_checkpoint_of_the_base(base, root):
     check_network("models.mine", model, base)
     model["components"]["unet"]["path"] = str(root / "reference_models/text-to-video/unet")
     refused(lambda: check_network("models.mine", model, base), "UNet3DConditionModel")
+
+
+def saved(folder, names):
+    save_file({name: np.ones((2, 8), np.float32) for name in names.split()}, folder / "trained.safetensors")
+    return folder
+
+
+@pytest.mark.parametrize(
+    ("names", "kind"),
+    [
+        ("image_proj.proj.weight ip_adapter.1.to_k_ip.weight", "IP-Adapter"),
+        ("ip_adapter.0.to_q_lora.down.weight ip_adapter.1.to_k_ip.weight", "IP-Adapter"),
+        ("conv_in.weight controlnet_mid_block.weight", "ControlNet"),
+        ("lora_controlnet input_hint_block.0.weight", "ControlNet"),
+        ("adapter.body.0.resnets.0.block1.weight", "T2I-Adapter"),
+        ("lora_unet_mid_block.hada_w1_a lora_unet_mid_block.alpha", "LoHa"),
+        ("base_model.model.to_q.ia3_l", "adapter_config.json"),
+        ("mid_block.motion_modules.0.norm.weight", "motion_adapter"),
+        ("clip_g clip_l", "textual inversion"),
+        ("model.diffusion_model.out.0.weight", "whole checkpoint"),
+        ("", "no tensors"),
+    ],
+)
+def test_other_files_are_named_with_or_without_the_base(names, kind, base, tmp_path):
+    saved(tmp_path, names)
+    refused(lambda: check(base, tmp_path), kind, "trained.safetensors")
+    refused(lambda: check(None, tmp_path), kind)
+
+
+def test_a_pickle_is_not_called_damaged(tmp_path):
+    (tmp_path / "ip.bin").write_bytes(b"PK")
+    model = {"adapters": [{"path": str(tmp_path), "weight_name": "ip.bin"}]}
+    refused(lambda: check_adapters("models.mine", model, None), "pickles are not loaded")

@@ -102,8 +102,7 @@ def check_saved(inversion: Config, folder: Path, dtype: str | None) -> None:
     try:
         for check in (check_saved_size, check_saved_frames, check_other_scheduler):
             check("model", inversion, folder)
-        if not hub_repository(inversion["path"]):
-            check_adapters("model", inversion, folder)
+        check_adapters("model", inversion, None if hub_repository(inversion["path"]) else folder)
     except VidmemError as error:
         option = error.where.removeprefix("config key model.").partition(".")[0]
         named = {"size": "--size", "frames": "--frames", "scheduler": "--sampler", "adapters": "--adapter"}

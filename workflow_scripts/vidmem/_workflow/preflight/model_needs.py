@@ -303,9 +303,9 @@ def _saved_needs(key: str, model: Config, folder: Path | None) -> Iterator[Need]
     checks: dict[str, Callable[[], object]] = {"scheduler": lambda: check_other_scheduler(key, model, folder)}
     checks["guidance"] = lambda: own_scale(model["pipeline"], model.get("guidance", 1.0), f"config key {key}.guidance")
     checks["form"] = lambda: check_form(model, folder, f"config key {key}")
+    checks["adapters"] = lambda: check_adapters(key, model, folder)
     if folder:
         checks["path"] = lambda: check_network(key, model, folder)
-        checks["adapters"] = lambda: check_adapters(key, model, folder)
         checks["size"] = lambda: check_saved_size(key, model, folder)
         checks["frames"] = lambda: check_saved_frames(key, model, folder)
     if folder and key.startswith("inversions."):

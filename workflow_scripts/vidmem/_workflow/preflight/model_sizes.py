@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from ..._compat.conversions import read_object
+from ..._models.adapter_files import check_adapter_file
 from ..._models.denoiser_signatures import unusual_inputs
 from ..._models.experts import expert_of
 from ..._models.modular.declarations import is_modular
@@ -108,25 +109,28 @@ def check_network(key: str, model: Mapping[str, Any], folder: Path) -> None:
         raise VidmemError(f"a {' or '.join(classes)} for {model['pipeline']}", saved, f"config key {key}.path", hint)
 
 
-def check_adapters(key: str, model: Mapping[str, Any], folder: Path) -> None:
+def check_adapters(key: str, model: Mapping[str, Any], folder: Path | None) -> None:
     """Check that adapters fit the layers of the denoiser, as far as the headers of the files tell it.
 
     Args:
         key: config key of the model; model: its keys adapters and components.
-        folder: folder of the saved pipeline.
+        folder: folder of the saved pipeline; None if its weights are not here.
 
     Raises:
-        VidmemError: an adapter has a layer of another width, or none that the network has.
+        VidmemError: a file is no adapter. An adapter has a layer of another width, or none that the network has.
     """
     if not model.get("adapters"):
         return
-    weights = pipeline_weights(folder, model.get("variant"))
+    weights = pipeline_weights(folder, model.get("variant")) if folder else {}
     files = next((weights[name] for name in ("unet", "transformer") if name in weights), [])
     layers = {name.removesuffix(".weight"): entry["shape"] for file in files for name, entry in read_header(file).items()}
-    for number, adapter in enumerate(model["adapters"] if layers else []):
+    for number, adapter in enumerate(model["adapters"]):
         if not Path(adapter["path"]).exists():
             continue
         file = part_files(adapter)[0]
+        check_adapter_file(file)
+        if not layers:
+            continue
         expert_of(file, adapter.get("component"), weights)
         found = {match[1]: entry["shape"] for name, entry in read_header(file).items() if (match := DOWN.fullmatch(name))}
         wrong = [name for name, shape in found.items() if name in layers and layers[name][1] != shape[1]]
