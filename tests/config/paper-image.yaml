@@ -128,6 +128,7 @@ inversions:
     path: ../../data/checkpoints/StableDiffusion3Pipeline
     preset: sd3
     slots: 1
+    offload: none
 
 descriptors: {preset: sscd-distilled-160, batch: 64}
 content: {metric: gsscd, threshold: 0.5, samples: any}

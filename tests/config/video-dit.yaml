@@ -47,6 +47,7 @@ models:
     path: ../../data/checkpoints/WanPipeline
     guidance: 5.0
     frames: 5
+    offload: none
   hunyuan:
     <<: *transformer
     label: HunyuanVideo
