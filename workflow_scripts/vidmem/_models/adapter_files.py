@@ -14,7 +14,7 @@ from .saved_files import read_header
 
 MERGE = "merge the adapter into the model with its trainer, and audit the merged model"
 _EXPECTED = "a LoRA, or an adapter that peft saved"
-_OWN_SAMPLES = "vidmem cannot give it its input images: generate the samples yourself, and audit them with --generated"
+_OWN_SAMPLES = "vidmem does not load such networks: generate the samples yourself, and audit them with --generated"
 _CHANGES_A_LAYER = re.compile(r"lora|lokr|\.(alpha|diff|diff_b)$", re.IGNORECASE)
 """Names that diffusers may convert. Only loading shows whether they fit the model."""
 _CONDITIONING = {
