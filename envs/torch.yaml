@@ -8,11 +8,14 @@ dependencies:
       - ale-py==0.12.1
       - av==18.1.0
       - diffusers==0.42.1
+      - faiss-cpu==1.15.1
       - filelock==4.2.11
       - ftfy==6.3.1
       - huggingface_hub==2.4.0
+      - matplotlib==3.11.2
       - numpy==2.4.6
       - onnx==1.23.2
+      - onnxruntime==1.31.1
       - opencv-python-headless==5.0.0.93
       - openpyxl==3.1.5
       - pandas==3.1.1
@@ -27,6 +30,7 @@ dependencies:
       - scikit-image==0.26.0
       - scikit-video==1.1.11
       - scipy==1.17.1
+      - seaborn==0.13.2
       - sentencepiece==0.2.3
       - snakemake==9.27.1
       - threadpoolctl==3.8.0
@@ -34,4 +38,3 @@ dependencies:
       - torch==2.13.0
       - torchvision==0.28.0
       - transformers==5.23.0
-      - onnxruntime==1.31.1
