@@ -4,18 +4,21 @@ import re
 import shutil
 import subprocess
 from itertools import product
+from types import SimpleNamespace
 
 import numpy as np
 import pandas as pd
 import pytest
 
 from vidmem._models.generation.detector_records import DETECTORS
+from vidmem._report.exhibits import paper_table3
 from vidmem._report.exhibits.detection import detection_exhibit
 from vidmem._report.exhibits.inversion import area_or_count
 from vidmem._report.exhibits.memorization import memorization_exhibit
 from vidmem._report.exhibits.table_files import ROWS, first_rows, save_exhibit, to_latex, to_markdown
 from vidmem._report.exhibits.table_layouts import printed
 from vidmem._report.exhibits.validation import validation_exhibit
+from vidmem._report.pages.table_summaries import later_steps_below_chance
 
 SECTIONS = {"content": {"metric": "gsscd", "threshold": 0.5}, "motion": {"metric": "wofs_k", "threshold": 0.4}}
 
@@ -130,6 +133,26 @@ def test_only_measured_detectors_have_rows():
     assert exhibit.note.startswith("Model: a. Extra cost: 5 %.")
     assert "the positive prompts number 5, 5." in exhibit.note
     assert "No result for ending on a (its mask comes last). No result for any detector on b (no prompt)." in exhibit.note
+
+
+@pytest.mark.parametrize(
+    ("first", "later", "is_below", "has_cause"),
+    [(0.68, 0.35, True, True), (0.35, 0.68, True, False), (0.68, 0.5, False, False), (0.68, np.nan, False, False)],
+)
+def test_an_auc_below_chance_is_explained(first, later, is_below, has_cause):
+    areas = {"1": first, "all": later}
+    table = pd.DataFrame(
+        [found("content", "metric", "any", "any", areas[steps], steps=steps, generations=1) for steps in areas]
+    )
+    of_paper = table.assign(steps=[1, 5], all_steps=[False, True], label="a", kind="content", method="sscd")
+    exhibits = [
+        detection_exhibit(table, "content", 0.95),
+        paper_table3.detection_exhibit(SimpleNamespace(models=[]), of_paper.reindex(columns=paper_table3.COLUMNS)),
+    ]
+    for exhibit in exhibits:
+        assert ("worse than chance" in exhibit.note) == is_below
+        assert ("unconditional prediction" in exhibit.note) == has_cause
+    assert ("as low as 0.35" in "".join(later_steps_below_chance(table, {}))) == has_cause
 
 
 def test_models_with_different_numbers_of_copies_keep_their_rows():

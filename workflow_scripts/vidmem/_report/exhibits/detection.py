@@ -30,7 +30,7 @@ from .figures import (
 )
 from .run import Run
 from .table_files import Exhibit, area, cut_exhibit, level_words, number, percent, without_gaps
-from .table_words import printed_reason
+from .table_words import below_chance_note, printed_reason
 
 LINE_STYLES = ("-", "--", "-.", ":", (0, (5, 1, 1, 1, 1, 1)))
 CURVES = len(LINE_STYLES)
@@ -114,13 +114,14 @@ def detection_exhibit(table: pd.DataFrame, kind: str, level: float, labels: Mapp
         "†: detector of the video memorization paper, with the maximum over frames.",
         "Steps: the denoising steps read, of one generation per prompt.",
         f"Negatives are counted for each AUC in turn; the positive prompts number {', '.join(positives)}.",
+        below_chance_note(shown["auc"], (shown["detector"] == kind) & (shown["steps"] != "1")),
         "F1 and the true-positive rate (TPR) belong to the first AUC. The CSV has other steps and numbers of copies.",
         "F1 is the best over all thresholds; compare it only between rows with equal negatives.",
         f"The extra cost counts network calls beyond those of the generation. Parentheses: {level_words(level)}.",
         *_not_measured(table, shown, labels),
     ]
     why = f"a class has too few prompts; a false-positive rate (FPR) of 1 % needs {negatives_needed(RATE)} negatives"
-    return cut_exhibit(without_gaps(Exhibit(caption, " ".join(notes), pd.DataFrame(rows)), why), "rows")
+    return cut_exhibit(without_gaps(Exhibit(caption, " ".join(filter(None, notes)), pd.DataFrame(rows)), why), "rows")
 
 
 def _not_measured(table: pd.DataFrame, shown: pd.DataFrame, labels: Mapping[str, str]) -> Iterator[str]:

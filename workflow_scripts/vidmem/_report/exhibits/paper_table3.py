@@ -12,6 +12,7 @@ from .paper_protocol import SCORES, THRESHOLDS, methods_note
 from .paper_published import ALL_STEPS, SOURCE, TABLE_3, paper_model
 from .run import Run
 from .table_files import Exhibit, number
+from .table_words import below_chance_note
 
 MEASURES = {"auc": "AUC", "f1": "F1", "seconds": "time (s)"}
 PUBLISHED = [f"published_{name}" for name in MEASURES]
@@ -66,6 +67,7 @@ def detection_exhibit(run: Run, table: pd.DataFrame) -> Exhibit:
     notes = [
         f"A sample is memorized if its pair is above {THRESHOLDS['content']} by GSSCD, or {THRESHOLDS['motion']} by OFS-3.",
         *(_counts_note(label, kind, rows) for (label, kind), rows in table.groupby(["label", "kind"], sort=False)),
+        below_chance_note(table["auc"], table["steps"] > 1),
         "The threshold of F1 is chosen on other prompts.",
         f"Times are for one sample, measured on: {devices}." if devices else "",
         *left_out,

@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 
+import pandas as pd
+
 from ..._models.generation.detector_records import FIRST_STEP
 
 TERMS = {
@@ -25,6 +27,7 @@ _REWORDED = {
     "its prompts cannot be": "its samples cannot be",
     "to search the start noise with": "to invert",
 }
+CHANCE_AUC = 0.5
 
 
 def term(value: str) -> str:
@@ -52,3 +55,22 @@ def ranking_note(sizes: Iterable[float]) -> str:
 def duplication(copies: int) -> str:
     """The number of copies of an item in training."""
     return str(copies) if copies else "held out"
+
+
+def below_chance_note(areas: pd.Series, is_later_magnitude: pd.Series) -> str:
+    """The note under a detection table with an AUC below 0.5; '' for any other table.
+
+    Args:
+        is_later_magnitude: for each AUC, whether it is that of a guidance magnitude over several steps.
+    """
+    is_below = areas < CHANCE_AUC
+    if not is_below.any():
+        return ""
+    meaning = "An AUC below 0.5 is worse than chance: the detector gives memorized samples the lower scores."
+    if not (is_below & is_later_magnitude).any():
+        return meaning
+    return (
+        f"{meaning} After the first step, the guidance magnitude can fail in this way if a model was trained on little data. "
+        "Its unconditional prediction has then memorized the same items, and agrees with the conditional one "
+        "once a copy emerges. So a low magnitude at later steps is no evidence against memorization."
+    )

@@ -14,6 +14,7 @@ from ..._models.inversion.outcome import PROBED
 from ..corpus_counts import CorpusCounts
 from ..exhibits.calibration import CONFIGURED
 from ..exhibits.detection import steps_read
+from ..exhibits.table_words import CHANCE_AUC, below_chance_note
 from ..inverted_items import probed_sampler, sampler_lines
 from ..rate_tables import HELD_OUT
 from ..statement import duplication_words, prompts_asked, repeated
@@ -46,7 +47,7 @@ def findings(
         "copied": copied_most(training),
         "calibration": calibrated(tables["calibration"], tables["shares"], metrics),
         "copies": copies_found(tables["copies"], labels),
-        "detection": detected(tables["detection"], labels),
+        "detection": detected(tables["detection"], labels) + later_steps_below_chance(tables["detection"], labels),
         "mitigation": mitigated(tables["mitigation"], labels) if "mitigation" in tables else [],
         "inversion": inverted(tables["inversion"], inversions) if "inversion" in tables else [],
         "lacking": not_measured(tables, training[:0] if counts else training, models, [*metrics]),
@@ -237,6 +238,19 @@ def detected(table: pd.DataFrame, labels: Mapping[str, str]) -> list[str]:
     rows = rows[(rows["data"] == "video") & rows["copies"].astype(str).str.endswith("+")]
     rows = rows[rows["detector"].map(steps_read) == 1]  # another step says more, and costs more
     return [f"{labels.get(model, model)}: {_detector_words(own)}" for model, own in rows.groupby("model", sort=False)]
+
+
+def later_steps_below_chance(table: pd.DataFrame, labels: Mapping[str, str]) -> list[str]:
+    """The models whose content magnitude is worse than chance over several steps in the printed Table 3, and its note."""
+    rows = table[(table["status"] == "ok") & (table["detector"] == "content") & (table["generations"] == 1)]
+    rows = rows[rows["copies"] == rows.groupby(["model", "truth", "data"])["copies"].transform("first")]
+    is_later = rows["steps"].astype(str) != "1"
+    lowest = rows[is_later & (rows["auc"] < CHANCE_AUC)].groupby("model", sort=False)["auc"].min()
+    said = [
+        f"{labels.get(model, model)}: averaged over several steps, the content magnitude has an AUC as low as {area:.2f}."
+        for model, area in lowest.items()
+    ]
+    return [" ".join([*said, below_chance_note(rows["auc"], is_later)])] if said else []
 
 
 def _detector_words(rows: pd.DataFrame) -> str:
