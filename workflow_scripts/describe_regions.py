@@ -11,14 +11,15 @@ from vidmem._extract.writers import RegionFiles
 from vidmem._video.regions import RegionPlan
 
 
-def describe_regions(frames: Frames, clip_set: str, every: bool, negatives: set[str], files: RegionFiles) -> None:
+def describe_regions(
+    frames: Frames, clip_set: str, every: bool, negatives: set[str], files: RegionFiles, threads: int = 1
+) -> None:
     """Unless every clip is described, the looked-up clips and the `negatives` are."""
     clips = usable(frames.clips)
     asked = set(clips["clip_id"]) if every else {*query_clips(clips), *negatives}
     chosen = [clip_id for clip_id in clips["clip_id"] if clip_id in asked]
     with files:
-        for clip_id, pictures in progress(frames.each(clip_set, chosen), "regions", len(chosen), "clip"):
-            files.append(clip_id, pictures)
+        files.extend(progress(frames.each(clip_set, chosen, threads=threads), "regions", len(chosen), "clip"), threads)
 
 
 if "snakemake" in globals():
@@ -29,4 +30,5 @@ if "snakemake" in globals():
     files = RegionFiles(RegionPlan.of(params.regions), *described, device)
     negatives = {name for path in inputs.negatives for name in json.loads(Path(path).read_text(encoding="utf-8"))}
     frames = Frames([inputs.clips], list(inputs.frames), params.corpora)
-    describe_regions(frames, snakemake.wildcards.set, params.regions["use"] == "both", negatives, files)
+    threads = 1 if device == "cpu" else snakemake.threads  # on a CPU, the network fills the cores
+    describe_regions(frames, snakemake.wildcards.set, params.regions["use"] == "both", negatives, files, threads)

@@ -19,16 +19,16 @@ def read_corpus(
     if frames:  # a model is trained on stored windows, also where the audit searches whole videos
         settings = replace(settings, whole=False)
     work = listing.items(shard)
+    threads = 1 if settings.device == "cpu" else settings.threads  # on a CPU, the networks fill the cores
 
     def videos_of(clip_ids: Collection[str]) -> Iterator[Video]:
-        return training_videos(
-            corpus, name, [(source, item) for source, item in work if item.clip_id in clip_ids], settings.whole
-        )
+        chosen = [(source, item) for source, item in work if item.clip_id in clip_ids]
+        return training_videos(corpus, name, chosen, settings.whole, threads)
 
     if job and not frames:
         ResumedShard(job, item_keys(corpus, work), settings, paths).extract(videos_of)
     else:
-        extract_shard(training_videos(corpus, name, work, settings.whole), settings, paths, corpus["size"])
+        extract_shard(training_videos(corpus, name, work, settings.whole, threads), settings, paths, corpus["size"])
 
 
 if "snakemake" in globals():

@@ -1,6 +1,7 @@
 """On the pretended GPU both networks get full batches, and give the features of the CPU."""
 
 import threading
+from dataclasses import replace
 
 import numpy as np
 import pytest
@@ -12,13 +13,20 @@ from long_videos import seconds, write
 from sscd_layout import save_torchscript
 from trainer_folders import folder_source
 from vidmem._base.cache import Cache, using
+from vidmem._base.clip_shards import ClipShards
+from vidmem._datasets import reading
 from vidmem._datasets.listing import list_corpus
 from vidmem._extract import flow
 from vidmem._extract.descriptors import IMAGENET_MEAN, IMAGENET_STD, PRESETS, load_encoder
-from vidmem._extract.indexing import Describer
+from vidmem._extract.indexing import Describer, index_video, index_videos
 from vidmem._pipeline.extract import extract
+from vidmem._pipeline.files import as_queries
 from vidmem._pipeline.listed_videos import training_videos
-from vidmem._pipeline.records import Flow, Settings
+from vidmem._pipeline.pairs import ALL_FRAMES, choose_pairs
+from vidmem._pipeline.records import Corpus, Flow, Queries, Settings
+from vidmem._pipeline.search import NO_MATCHES, closest_keyframes
+from vidmem._search.references import OpenReferences
+from vidmem.errors import ClipError
 
 PRESET = "sscd-mixup-288"
 
@@ -104,3 +112,69 @@ def test_only_a_cpu_caps_the_batch_and_torch_normalizes_as_numpy_does(files, cal
     assert list(map(len, calls["sscd"])) == sizes
     given = torch.cat(calls["sscd"]).permute(0, 2, 3, 1).cpu().numpy()
     np.testing.assert_array_equal(given, (images.astype(np.float32) / 255 - IMAGENET_MEAN) / IMAGENET_STD)
+
+
+def noting_threads(monkeypatch, owner, name):
+    """The threads that call a function from now on. The first two calls wait for each other."""
+    threads = []
+    both = threading.Barrier(2, timeout=30)
+    function = getattr(owner, name)
+
+    def noted(*given):
+        threads.append(threading.get_ident())
+        if len(threads) <= 2:
+            both.wait()
+        return function(*given)
+
+    monkeypatch.setattr(owner, name, noted)
+    return threads
+
+
+@pytest.fixture
+def paired(files, calls, tmp_path):
+    """The settings of an audit of pairs on the GPU, and its four readable videos."""
+    source = folder_source(files / "videos", fps=8, fit="crop")
+    describe = Describer(PRESET, files / "sscd.pt", device="cuda", batch=20)
+    settings = Settings(whole=True, only_pairs=True, size=(64, 64), describe=describe, device="cuda", threads=3)
+    listed = training_videos({"frames": 8, "size": [64, 64], "min_information": 0}, "own", list_corpus([source]), whole=True)
+    return settings, as_queries(extract(listed, settings), settings, tmp_path / "corpus-own", None)
+
+
+def test_pairs_are_prepared_in_threads_and_share_batches(paired, calls, monkeypatch):
+    settings, videos = paired
+    stored = videos.features["content"]
+    names = list(stored.spans)
+    alone = {name: index_video(one, settings.describe, False, every_frame=True) for name, one in videos.footage(names).items()}
+    targets = stored.clips["clip_id"].map(dict(zip(names, [names[2], names[2], names[0], names[0]]))).fillna("")
+    samples = Queries({"content": replace(stored, clips=stored.clips.assign(target=targets, caption=""))}, videos.footage)
+    corpus = Corpus({"content": OpenReferences(stored, names)}, videos.footage)
+    vars(corpus)["clip_shards"] = ClipShards.of(stored.clips)
+
+    calls["sscd"].clear()
+    threads = noting_threads(monkeypatch, settings.describe, "inputs")
+    pairs = choose_pairs(samples, NO_MATCHES, corpus, settings)
+    assert len(set(threads)) > 1
+    assert sum(len(batch) < 20 for batch in calls["sscd"]) <= 2  # the last of the matched pairs, and of the mismatched ones
+    scored = pairs[pairs["frames"] == ALL_FRAMES]
+    assert len(scored) == 8
+    for row in scored.itertuples():
+        assert row.gsscd == pytest.approx(closest_keyframes(alone[row.clip_id], alone[row.match]).score, abs=1e-4)
+
+
+def test_a_video_that_is_gone_does_not_stop_the_others(paired, tmp_path):
+    settings, videos = paired
+    video, *_ = videos.footage(list(videos.features["content"].spans)).values()
+    gone = replace(video, file=str(tmp_path / "gone.mp4"))
+    found = dict(index_videos([("gone", gone, False), ("here", video, False)], settings.describe, threads=2))
+    assert isinstance(found["gone"], ClipError)
+    assert found["here"].descriptors.any(axis=1).all()
+
+
+def test_windows_are_decoded_in_threads(files, monkeypatch):
+    source = folder_source(files / "videos", fps=8, fit="crop")
+    corpus = {"frames": 8, "size": [64, 64], "min_information": 0}
+    expected = list(training_videos(corpus, "own", list_corpus([source]), whole=False))
+    threads = noting_threads(monkeypatch, reading, "read_items")
+    found = list(training_videos(corpus, "own", list_corpus([source]), whole=False, threads=3))
+    assert len(set(threads)) > 1
+    np.testing.assert_equal(found, expected)

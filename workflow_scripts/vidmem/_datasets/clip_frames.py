@@ -111,7 +111,7 @@ class Frames:
         files = load_shards(*paths)
         return cls(files["clips"], files["frames"], corpora)
 
-    def read(self, name: str, clip_ids: Iterable[str]) -> None:
+    def read(self, name: str, clip_ids: Iterable[str], threads: int = 1) -> None:
         """Load the frames of some clips of a set. The lists of the corpus are read once for all these clips.
 
         Raises:
@@ -135,7 +135,7 @@ class Frames:
         if not absent or name not in self.corpora:
             return
         corpus = self.corpora[name]
-        read = read_clips(corpus, name.removeprefix("corpus-"), find_items(corpus["sources"], absent))
+        read = read_clips(corpus, name.removeprefix("corpus-"), find_items(corpus["sources"], absent), threads=threads)
         again = {row["clip_id"]: (row["pixels"], pictures) for row, pictures in read}
         for clip_id, pixels in absent.items():
             found, pictures = again.get(clip_id, ("", None))
@@ -149,15 +149,17 @@ class Frames:
         self.read(name, [clip_id])
         return np.asarray(self.frames[name, clip_id])
 
-    def each(self, name: str, clip_ids: Sequence[str], at_once: int = 64) -> Iterator[tuple[str, np.ndarray]]:
+    def each(self, name: str, clip_ids: Sequence[str], at_once: int = 64, threads: int = 1) -> Iterator[tuple[str, np.ndarray]]:
         """Id and frames of clips, one after another; see `of`. Memory holds the frames of `at_once` clips at most."""
         for first in range(0, len(clip_ids), at_once):
             group = clip_ids[first : first + at_once]
-            self.read(name, group)
+            self.read(name, group, threads)
             yield from ((clip_id, self.of(name, clip_id)) for clip_id in group)
             self.frames.clear()
 
-    def pairs(self, pairs: Sequence[tuple[tuple[str, str], tuple[str, str]]], at_once: int = 64) -> Iterator[tuple]:
+    def pairs(
+        self, pairs: Sequence[tuple[tuple[str, str], tuple[str, str]]], at_once: int = 64, threads: int = 1
+    ) -> Iterator[tuple]:
         """Frames of both clips of each pair, one pair after another. Memory holds the frames of `at_once` pairs at most.
 
         Args:
@@ -167,7 +169,7 @@ class Frames:
             group = pairs[first : first + at_once]
             clips = {clip for pair in group for clip in pair}
             for name in sorted({name for name, _ in clips}):
-                self.read(name, [clip_id for own, clip_id in clips if own == name])
+                self.read(name, [clip_id for own, clip_id in clips if own == name], threads)
             yield from ((self.of(*one), self.of(*other)) for one, other in group)
             self.frames.clear()
 

@@ -17,6 +17,7 @@ from .._base.identity import hash_text
 from .._base.logs import LOGGER
 from .._base.machine.faults import raise_if_machine_fault, with_patience
 from .._base.machine.installed import full_install
+from .._base.machine.threads import in_order
 from .._base.plugins import LAYOUT_GROUP, digest_plugin
 from .._video.decode import Fit, Footage, Window, is_picture, read_image, read_windows
 from .._video.frames import crop_fraction, fit_frames
@@ -210,13 +211,14 @@ def together(work: Iterable[tuple[dict, Item]]) -> Iterator[list[tuple[dict, Ite
 
 
 def read_clips(
-    corpus: dict, name: str, work: Iterable[tuple[dict, Item]], with_frames: bool = True
+    corpus: dict, name: str, work: Iterable[tuple[dict, Item]], with_frames: bool = True, threads: int = 1
 ) -> Iterator[tuple[dict, np.ndarray]]:
     """Read listed items, those of one file together.
 
     Args:
         corpus: entry of the corpus in the configuration; name: its name.
         work: items with their sources, as list_corpus returns them.
+        threads: files that are decoded at once.
 
     Yields:
         The row of the clip table, and the frames uint8 [T, H, W, 3]; T = 0 if the item could not be read.
@@ -224,9 +226,14 @@ def read_clips(
     Raises:
         VidmemError: our own code fails on several files; see InternalErrors.
     """
+
+    def read(group: list[tuple[dict, Item]]) -> tuple[list[tuple[dict, Item]], list[ClipRecord]]:
+        wanted = replace(wanted_of(corpus, group[0][0]), with_frames=with_frames)
+        return group, read_items([item for _, item in group], wanted)
+
     first, errors = 0, InternalErrors()
-    for group in together(work):
-        records = read_items([item for _, item in group], replace(wanted_of(corpus, group[0][0]), with_frames=with_frames))
+    groups = together(work)
+    for group, records in in_order(read, groups, threads) if threads > 1 else map(read, groups):
         errors.see(_own_file(group[0][1]), [record.reason for record in records])
         for (_, item), record in zip(group, records):
             yield (row := _row(f"corpus-{name}", item, record, first)), record.frames

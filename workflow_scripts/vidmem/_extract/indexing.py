@@ -11,6 +11,7 @@ from dataclasses import dataclass, replace
 from functools import cached_property, partial
 from itertools import groupby, islice, takewhile
 from pathlib import Path
+from typing import TypeVar
 
 import numpy as np
 import pandas as pd
@@ -41,6 +42,7 @@ from .descriptors import DIMENSION, describe_frames, layout_weights_of, load_enc
 from .full_batches import Rest, in_full_batches, take_batches
 from .plain_pictures import plain_descriptors, shipped_descriptors, without_plain
 
+_Key = TypeVar("_Key")
 REASONS_OF_FIRST_WINDOW = ("information ", "every frame is", "frames are damaged")
 """Parts of reasons that hold for the first window of a video, and perhaps not for the rest."""
 KEYFRAMES_AT_ONCE = 16
@@ -222,6 +224,30 @@ def index_video(
         rest.when_described = partial(entry.save, value)
     count, *found = value
     return Features(replace(recording, frames=count), *found)
+
+
+def index_videos(
+    videos: Iterable[tuple[_Key, Recording, bool]], describe: Describer, threads: int, every_frame: bool = False
+) -> Iterator[tuple[_Key, Features | ClipError]]:
+    """Index several recordings at once, in their order; see index_video. On a GPU, they share the batches of the network.
+
+    Args:
+        videos: a key, the recording, and whether it is a sample. Only the caller's thread reads this iterable.
+
+    Yields:
+        Each key with its features, or with the reason why the recording cannot be read.
+    """
+
+    def indexed(video: tuple[_Key, Recording, bool]) -> tuple[tuple[_Key, Features | ClipError], Rest]:
+        key, recording, sample = video
+        rest = Rest()
+        try:
+            found = index_video(recording, describe, sample, every_frame=every_frame, rest=rest if describe.is_on_gpu else None)
+        except ClipError as error:
+            return (key, error), Rest()
+        return (key, found), rest
+
+    return in_full_batches(in_order(indexed, videos, threads), describe.of_inputs, describe.batch)
 
 
 def _keeping(recording: Recording, count: int, expected: int, beside: Companion) -> Iterator[tuple[int, np.ndarray, bool]]:

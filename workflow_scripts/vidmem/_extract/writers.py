@@ -19,6 +19,7 @@ import pandas as pd
 from .._base.clip_table import clip_table
 from .._base.hashes import hash_file
 from .._base.logs import progress
+from .._base.machine.threads import in_order
 from .._base.store import ArrayWriter, save_table
 from .._metrics.background import NUMBERS, pooled_fields
 from .._metrics.flow_measures import flow_features
@@ -111,9 +112,18 @@ class RegionFiles(DescriptorFiles):
 
     def append(self, clip_id: str, frames: np.ndarray) -> None:
         """Take the frames uint8 [T, H, W, 3] of the next clip."""
+        self.extend([(clip_id, frames)])
+
+    def extend(self, clips: Iterable[tuple[str, np.ndarray]], threads: int = 1) -> None:
+        """Take the ids and frames of several clips. Their regions are cut and resized in some threads."""
+        for rows, regions in in_order(self._regions_of, clips, threads):
+            self._take(rows, regions)
+
+    def _regions_of(self, clip: tuple[str, np.ndarray]) -> tuple[pd.DataFrame, np.ndarray]:
+        clip_id, frames = clip
         found = list(self._plan.regions(frames))
         places = [(clip_id, frame, box.text()) for frame, box, _ in found]
-        self._take(pd.DataFrame(places, columns=list(self.COLUMNS)), resized([pixels for *_, pixels in found], self._preset))
+        return pd.DataFrame(places, columns=list(self.COLUMNS)), resized([pixels for *_, pixels in found], self._preset)
 
 
 class FlowMeasures:

@@ -16,6 +16,7 @@ import pandas as pd
 
 from .._base.clip_table import REFERENCE_SPLITS, usable
 from .._base.logs import LOGGER
+from .._base.machine.threads import in_order
 from .._base.store import stacked
 from .._calibrate import calibration, nearest_references
 from .._calibrate.calibration import background_level, calibration_scores
@@ -25,6 +26,7 @@ from .._calibrate.nearest_references import References
 from .._calibrate.negatives import MATCHES_PER_EXCERPT, excerpt_of, items_of, narrowed, seconds_of
 from .._calibrate.threshold_choice import choose_thresholds
 from .._extract.clip_features import ClipFeatures
+from .._extract.indexing import Features
 from .._metrics.content import gsscd
 from .._metrics.registry import GSSCD, metric_of
 from .._search.content_search import exact_matches
@@ -149,12 +151,17 @@ def _search_excerpts(corpus: Corpus, excerpts: pd.DataFrame, background: list[st
     """Cut excerpts from whole real videos, search them, and add their levels."""
     roles = _roles_of(excerpts)
     videos = videos_of(corpus, set(roles), settings)
-    cut = {}
-    for name, first, count in zip(excerpts["clip_id"], excerpts["first"], excerpts["count"]):
+
+    def excerpt(place: tuple[str, int, int]) -> Features | None:
+        name, first, count = place
         try:
-            cut[name] = excerpt_of(videos[name], int(first), count, settings.describe)
+            return excerpt_of(videos[name], int(first), count, settings.describe)
         except ClipError as error:
             LOGGER.warning("%s is no negative: %s", name, error.reason)
+            return None
+
+    found = in_order(excerpt, zip(excerpts["clip_id"], excerpts["first"], excerpts["count"]), settings.threads)
+    cut = {name: video for name, video in zip(excerpts["clip_id"], found, strict=True) if video}
     queries = Queries.of(cut, settings, roles)
     matches = search(queries, corpus, settings.with_top_k(MATCHES_PER_EXCERPT))
     for network in filter(None, (settings.describe, settings.describe_fully)):

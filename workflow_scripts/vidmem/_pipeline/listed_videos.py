@@ -12,14 +12,16 @@ from .._datasets.samples.reading import Targeted, read_made, wanted_of_model
 from .records import Video
 
 
-def training_videos(corpus: dict, name: str, work: Sequence[tuple[dict, Item]], whole: bool) -> Iterator[Video]:
+def training_videos(
+    corpus: dict, name: str, work: Sequence[tuple[dict, Item]], whole: bool, threads: int = 1
+) -> Iterator[Video]:
     """The listed items of a corpus; see read_clips."""
     if whole:
         for source, item in work:
             read_row = partial(_training_row, corpus, name, source, item)
             yield Video(read_row, (item, wanted_of(corpus, source)))
     else:
-        for row, frames in progress(read_clips(corpus, name, work), f"read {name}", len(work), "video"):
+        for row, frames in progress(read_clips(corpus, name, work, threads=threads), f"read {name}", len(work), "video"):
             yield Video(row, frames)
 
 

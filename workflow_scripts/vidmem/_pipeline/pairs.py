@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from functools import lru_cache
+from collections.abc import Iterator, Mapping
 
 import numpy as np
 import pandas as pd
 
 from .._base.logs import LOGGER, progress
 from .._base.store import stacked
-from .._extract.indexing import Features, index_video
+from .._datasets.recording import Recording
+from .._extract.indexing import Features, index_videos
 from .._metrics.content import gsscd
 from .._metrics.registry import CONTINUATION, GSSCD, OWN
 from .._search.given_frames import given_pairs
@@ -23,6 +23,8 @@ from .search import as_in_corpus, closest_keyframes, refine_pairs
 ALL_FRAMES = "all frames"
 REFINED = "keyframes, and the frames around the closest"
 SCORE_TYPES = {"clip_id": "str", "gsscd": float, "query_frame": int, "reference_frame": int, "frames": "str"}
+SAMPLES_PER_READ = 16
+"""Samples whose stored frames are opened together. Each read holds an open file while they wait for a batch."""
 
 
 def choose_pairs(queries: Queries, matches: pd.DataFrame, corpus: Corpus, settings: Settings) -> pd.DataFrame:
@@ -94,20 +96,35 @@ def _with_scores(
 def _by_all_frames(partners: Mapping[str, str], queries: Queries, corpus: Corpus, settings: Settings) -> dict[str, Seed]:
     """Sample -> its closest frames with a whole video, by Equation 2. A pair is left out if a file cannot be read again."""
     describe = settings.describe_fully or settings.describe
-    videos = corpus.footage(set(partners.values()))
-
-    @lru_cache(maxsize=1)
-    def embedded(clip_id: str) -> Features:
-        return index_video(videos[clip_id], describe, sample=False, every_frame=True)
-
+    recordings = _paired_recordings(partners, queries, corpus, settings)
+    indexed = index_videos(recordings, describe, settings.threads, every_frame=True)
     found = {}
-    for name in progress(sorted(partners, key=partners.__getitem__), "pairs", unit="sample"):
-        try:
-            sample = index_video(as_in_corpus(queries.footage([name])[name], settings), describe, sample=True, every_frame=True)
-            found[name] = closest_keyframes(sample, embedded(partners[name]))
-        except ClipError as error:
-            LOGGER.warning("%s and %s are compared by their keyframes: %s", name, partners[name], error.reason)
+    for name, video in progress(indexed, "pairs", len(partners) + len(set(partners.values())), "video"):
+        if name is None:
+            source = video
+        elif isinstance(video, Features) and isinstance(source, Features):
+            found[name] = closest_keyframes(video, source)
+        else:
+            reason = next(one.reason for one in (video, source) if isinstance(one, ClipError))
+            LOGGER.warning("%s and %s are compared by their keyframes: %s", name, partners[name], reason)
     return found
+
+
+def _paired_recordings(
+    partners: Mapping[str, str], queries: Queries, corpus: Corpus, settings: Settings
+) -> Iterator[tuple[str | None, Recording, bool]]:
+    """Yield each training video under the key None, followed by its samples under their names; see index_videos."""
+    videos = corpus.footage(set(partners.values()))
+    names = sorted(partners, key=partners.__getitem__)
+    source = None
+    for first in range(0, len(names), SAMPLES_PER_READ):
+        group = names[first : first + SAMPLES_PER_READ]
+        samples = queries.footage(group)
+        for name in group:
+            if partners[name] != source:
+                source = partners[name]
+                yield None, videos[source], False
+            yield name, as_in_corpus(samples[name], settings), True
 
 
 def _beyond_given_frames(pairs: pd.DataFrame, matches: pd.DataFrame, best: pd.Series) -> pd.DataFrame:

@@ -343,13 +343,14 @@ def videos_of(corpus: Corpus, names: set[str], settings: Settings) -> dict[str, 
 def _with_keyframes(queries: Queries, settings: Settings) -> dict[str, Features]:
     """The usable queries. Keyframes are chosen here for those that were embedded frame by frame, such as controls."""
     descriptors = queries.features["content"]
-    found = {}
-    for name, recording in queries.footage(list(usable(queries.clips)["clip_id"])).items():
-        if "box" in descriptors.rows:
-            found[name] = stored_video(descriptors, name, recording)
-        else:
-            found[name] = index_video(as_in_corpus(recording, settings), settings.describe, sample=True)
-    return found
+    recordings = queries.footage(list(usable(queries.clips)["clip_id"]))
+    if not recordings or "box" in descriptors.rows:
+        return {name: stored_video(descriptors, name, recording) for name, recording in recordings.items()}
+
+    def indexed(recording: Recording) -> Features:
+        return index_video(as_in_corpus(recording, settings), settings.describe, sample=True)
+
+    return dict(zip(recordings, in_order(indexed, recordings.values(), settings.threads), strict=True))
 
 
 def as_in_corpus(recording: Recording, settings: Settings) -> Recording:
