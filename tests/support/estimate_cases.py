@@ -5,7 +5,8 @@ import math
 from vidmem._compat.forwarding.old_estimate import feature_work, search_work
 from vidmem._config.completion import complete_config
 from vidmem._workflow.estimate.rates import Rate
-from vidmem._workflow.estimate.workload import Span, count_workload
+from vidmem._workflow.estimate.spans import Span
+from vidmem._workflow.estimate.workload import count_workload
 
 UNKNOWN = Span(0, math.inf)
 

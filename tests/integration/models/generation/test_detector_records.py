@@ -29,7 +29,8 @@ from vidmem._models.generation.detector_records import (
 from vidmem._models.generation.guidance import GuidancePass, guidance_magnitudes
 from vidmem._models.generation.readings import AttentionQuantities, probing
 from vidmem._report.exhibits.detection import detection_roc
-from vidmem._workflow.estimate.workload import Span, probe_calls
+from vidmem._workflow.estimate.spans import Span
+from vidmem._workflow.estimate.workload import probe_calls
 from vidmem._workflow.registries import registered_names
 
 

@@ -6,9 +6,10 @@ import yaml
 from vidmem._config.completion import complete_config
 from vidmem._models.families.records import family_pipelines, official_call
 from vidmem._workflow.estimate.cost import estimate_audit
+from vidmem._workflow.estimate.inversion_cost import inversion_calls
 from vidmem._workflow.estimate.output import estimate_record, estimate_text
 from vidmem._workflow.estimate.sizes import size_audit
-from vidmem._workflow.estimate.workload import Span, inversion_calls
+from vidmem._workflow.estimate.spans import Span
 from vidmem._workflow.sizing import counting
 from vidmem._workflow.sizing.sharding import shard_audit
 from vidmem._workflow.sizing.table import cost_table

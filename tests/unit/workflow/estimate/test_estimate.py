@@ -18,8 +18,9 @@ from vidmem._workflow.estimate.dry_run import parse_job_stats
 from vidmem._workflow.estimate.output import estimate_record, estimate_text, hours_of
 from vidmem._workflow.estimate.quantities import duration
 from vidmem._workflow.estimate.rule_work import Work, network_calls
+from vidmem._workflow.estimate.spans import Span
 from vidmem._workflow.estimate.storage import index_bytes, storage_rows
-from vidmem._workflow.estimate.workload import Span, count_workload
+from vidmem._workflow.estimate.workload import count_workload
 
 
 def test_storage_is_counted_by_hand(tiny):

@@ -5,13 +5,13 @@ import math
 import pytest
 
 from estimate_cases import UNKNOWN, changed
+from vidmem._workflow.estimate.inversion_cost import inversion_calls
 from vidmem._workflow.estimate.rule_work import network_calls
+from vidmem._workflow.estimate.spans import Span
 from vidmem._workflow.estimate.workload import (
     Corpus,
-    Span,
     count_workload,
     frames_made,
-    inversion_calls,
     mitigation_calls,
     passes,
     probe_calls,

@@ -79,6 +79,13 @@ def claim_for_generation(wanted: str, gpus_given: int) -> Device:
     return Device("mps")
 
 
+def claimed_memory() -> int:
+    """Bytes of this job's GPU; 0 if torch sees none. The driver has another order, and lists no part of a divided one."""
+    import torch
+
+    return torch.cuda.mem_get_info()[1] if torch.cuda.device_count() else 0
+
+
 def torch_device(device: Device) -> str:
     """Name of the device for torch. A pretended GPU computes on the CPU."""
     return "cpu" if os.environ.get("VIDMEM_PRETEND_GPUS") else device.kind

@@ -21,7 +21,8 @@ from ..._workflow.estimate.quantities import number
 from ..._workflow.estimate.rates import Rate, evaluation_rate, find_rate, known_rate
 from ..._workflow.estimate.rule_work import Work
 from ..._workflow.estimate.sizes import size_audit
-from ..._workflow.estimate.workload import ClipSet, Corpus, Span, Workload, fault_of, region_counts, total
+from ..._workflow.estimate.spans import Span, total
+from ..._workflow.estimate.workload import ClipSet, Corpus, Workload, fault_of, region_counts
 from ..._workflow.sizing.costs import CostModel
 from ..._workflow.sizing.table import cost_table
 from ...errors import VidmemError

@@ -287,7 +287,7 @@ MOVED = {
     "planning.run_times": "_workflow.progress.run_times",
     "planning.scaling": "_compat.forwarding.old_scaling",
     "planning.synthetic": "_compat.forwarding.old_synthetic",
-    "planning.workload": "_workflow.estimate.workload _compat.forwarding.old_estimate",
+    "planning.workload": "_workflow.estimate.workload _workflow.estimate.inversion_cost _compat.forwarding.old_estimate",
     "prompts._sample_prompts": "_models.prompts.sample_prompts",
     "prompts.audit_prompts": "_models.prompts.audit_prompts",
     "prompts.captions": "_models.prompts.captions _compat.forwarding.old_captions",

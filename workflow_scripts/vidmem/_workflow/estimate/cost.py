@@ -21,8 +21,8 @@ from .quantities import number
 from .rates import OWN_RUN, Rate, find_rate, job_seconds_of, known_rate, machine_factor, rates_by_class
 from .rule_work import Work, network_calls
 from .sizes import size_audit
+from .spans import Span, total
 from .storage import audit_storage
-from .workload import Span, total
 
 UNITS = {
     "decode": "megapixels",

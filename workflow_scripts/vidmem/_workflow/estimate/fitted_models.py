@@ -7,7 +7,7 @@ from contextlib import suppress
 from typing import Any
 
 from ..._base.logs import LOGGER
-from ..._base.machine.devices import Device, claim_device, claim_for_generation, torch_device
+from ..._base.machine.devices import Device, claim_device, claim_for_generation, claimed_memory, torch_device
 from ..._config.audit import Audit
 from ..._config.schema import Config
 from ..._models.saved_files import find_model, hub_cache, parameter_counts, with_commits
@@ -15,6 +15,7 @@ from ...errors import VidmemError
 from ..loading.choice import Loading, configured_loading, loading_line
 from ..loading.generation import Generation, is_placed_by_others
 from ..loading.machines import UNSEEN_GPU, Machine, machine_of
+from .inversion_cost import inversion_cost
 
 NAMES = "{names}"
 """Stands in a line for the models that it is about."""
@@ -38,11 +39,8 @@ def fit_model(config: Config, name: str, machine: Machine) -> tuple[str, str]:
         return loading.offload, loading_line(NAMES, loading, machine, advice=advice)
     if is_placed_by_others(model, folder):
         return loading.offload, loading_line(NAMES, loading, machine, advice="It is quantized, or diffusers places it.")
-    if name in config["inversions"]:
-        from .inversion_cost import inversion_cost  # it loads pandas
-
-        if cost := inversion_cost(model, folder, counts, machine, stated):
-            return cost.offload, cost.line(NAMES)
+    if name in config["inversions"] and (cost := inversion_cost(model, folder, counts, machine, stated)):
+        return cost.offload, cost.line(NAMES)
     generation = Generation(model, folder, counts, machine)
     loading = generation.choose(stated)
     return loading.offload, generation.line(NAMES, loading, "dtype:")
@@ -70,19 +68,11 @@ def claim_for_models(job: Any, *names: str, only_generates: bool = False) -> Dev
     if torch_device(device) != "cuda":
         return device
     audit = Audit(config)
-    machine = _claimed_gpu()
+    memory = claimed_memory()
+    machine = Machine("cuda", memory, "this GPU") if memory else machine_of("cuda", UNSEEN_GPU)
     for name in names or audit.prompted:
         offload, line = fit_model(config, name, machine)
         LOGGER.info("%s", line.replace(NAMES, name))
         if offload != "none":
             audit.model(name)["offload"] = offload
     return device
-
-
-def _claimed_gpu() -> Machine:
-    """The GPU of this job. Torch knows it best: the driver has another order, and lists no part of a divided GPU."""
-    import torch
-
-    if not torch.cuda.device_count():
-        return machine_of("cuda", UNSEEN_GPU)
-    return Machine("cuda", torch.cuda.mem_get_info()[1], "this GPU")

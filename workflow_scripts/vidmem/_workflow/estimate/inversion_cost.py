@@ -21,7 +21,7 @@ from ...errors import VidmemError
 from ..loading.choice import DENOISERS, LARGE, Loading, choose_loading, configured_loading, is_slow_in_float32, loading_line
 from ..loading.machines import Machine, machine_of
 from .quantities import duration, size_of
-from .workload import Span, inversion_calls
+from .spans import Span
 
 PASS_S, FRAME_S = 0.01, 0.1
 """Seconds that even the smallest network takes for a pass, and that one core takes to describe a frame by SSCD."""
@@ -99,6 +99,24 @@ class InversionCost:
 
 def _count(parameters: int) -> str:
     return f"{parameters / 1e9:.3g} billion" if parameters >= LARGE else f"{parameters:,}"
+
+
+def inversion_calls(inversion: Config, targets: Span) -> Span:
+    """Network evaluations of inversions. A backward pass counts as one, because the weights are frozen.
+
+    At best an image passes its first test. At worst it takes all steps, and each of its tests only fails at the last noise. A
+    test at a guidance scale other than 1 takes two evaluations for each sampler step.
+    """
+    from ..._models.inversion.plans import configured_plan
+
+    plan = configured_plan(inversion)
+    period, costs = plan.weights.check_every, [1 if scale == 1 else 2 for scale in plan.acceptance.scales]
+    checks = plan.steps // period
+    test = plan.acceptance.samples * plan.sampler_steps
+    first = 0 if plan.prior_check else 2 * period * plan.batch
+    replays = Span(0, 2 * inversion["replays"] * plan.sampler_steps * max(costs))
+    worst = 2 * plan.steps * plan.batch + (checks + int(plan.prior_check)) * test * sum(costs)
+    return targets * inversion["seeds"] * (Span(first + test * min(costs), worst) + replays)
 
 
 def needs_float32(pipeline: str, folder: Path) -> bool:

@@ -9,10 +9,7 @@ from typing import Any
 
 from .cost import Cost, Estimate
 from .quantities import duration, hours, number, size_of
-from .workload import (
-    Span,
-    total,
-)
+from .spans import Span, total
 
 DAY_S = 86_400
 NAMED_S = 600

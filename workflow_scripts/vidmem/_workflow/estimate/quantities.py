@@ -4,9 +4,7 @@ from __future__ import annotations
 
 import math
 
-from .workload import (
-    Span,
-)
+from .spans import Span
 
 
 def number(span: Span) -> str:

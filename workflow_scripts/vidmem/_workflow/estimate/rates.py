@@ -25,7 +25,8 @@ from ..._config.schema import Config, read_yaml
 from ...errors import VidmemError
 from ..feature_origin import computed_by
 from ..sizing.table import FILE, cost_table, costs_of
-from .workload import Span, frames_made, passes, probe_calls
+from .spans import Span
+from .workload import frames_made, passes, probe_calls
 
 FEATURE_UNITS = ("clip", "frame", "pair")
 """Units of reading clips, describing frames and computing flow. Rates of these units do not depend on the configured models."""

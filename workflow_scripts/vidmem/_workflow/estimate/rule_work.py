@@ -7,16 +7,9 @@ from dataclasses import dataclass
 
 from ..._config.schema import Config
 from ..._models.inversion.groups import count_groups
-from .workload import (
-    Span,
-    Workload,
-    comparison_calls,
-    generation_calls,
-    inversion_calls,
-    mitigation_calls,
-    probe_calls,
-    total,
-)
+from .inversion_cost import inversion_calls
+from .spans import Span, total
+from .workload import Workload, comparison_calls, generation_calls, mitigation_calls, probe_calls
 
 
 @dataclass(frozen=True)

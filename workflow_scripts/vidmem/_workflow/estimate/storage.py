@@ -10,14 +10,8 @@ from ..._metrics.registry import metric_of
 from ..._models.generation.detector_records import of_every_step
 from ..sizing.quantities import ID_BYTES, SetSize, indexed_vector_bytes
 from .sizes import SizedAudit
-from .workload import (
-    Span,
-    Workload,
-    frames_made,
-    passes,
-    region_counts,
-    total,
-)
+from .spans import Span, total
+from .workload import Workload, frames_made, passes, region_counts
 
 ROW_BYTES = {"guidance": 6.2, "clips": 320, "frames": 6, "pairs": 60, "fixed": 12e6}
 """Bytes measured on the default audit. A compressed row of guidance; what a clip, a frame and a frame pair add to tables; and

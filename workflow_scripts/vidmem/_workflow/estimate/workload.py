@@ -27,56 +27,9 @@ from ..._video.regions import region_boxes
 from ...errors import VidmemError
 from ..sizing.counting import LISTED_ITEMS, Count, count_corpus
 from ..sizing.quantities import CONTROLS_PER_CLIP
+from .spans import Span
 
 EDITED = CONTROLS_PER_CLIP
-
-
-@dataclass(frozen=True)
-class Span:
-    """A number between two bounds. `high` is infinite if no upper bound is known.
-
-    >>> Span(2, 3) * Span(1, math.inf) + Span.of(1)
-    Span(low=3, high=inf)
-    """
-
-    low: float
-    high: float
-
-    @classmethod
-    def of(cls, value: float) -> Span:
-        """Span of a number that is known exactly."""
-        return cls(value, value)
-
-    def __add__(self, other: Span) -> Span:
-        return Span(self.low + other.low, self.high + other.high)
-
-    def __mul__(self, other: Span | float) -> Span:
-        other = other if isinstance(other, Span) else Span.of(other)
-        highs = (self.high, other.high)
-        return Span(self.low * other.low, 0 if 0 in highs else highs[0] * highs[1])
-
-    __rmul__ = __mul__
-
-    def at_most(self, limit: float) -> Span:
-        """The span with both bounds cut to a limit."""
-        return Span(min(self.low, limit), min(self.high, limit))
-
-    def told(self, say: Callable[[float], str]) -> str:
-        """The span in words, with each bound as `say` words it; 'unknown' if neither bound says anything.
-
-        >>> Span(1, 2).told(str), Span(1, math.inf).told(str), Span(0, math.inf).told(str)
-        ('1 to 2', 'at least 1', 'unknown')
-        """
-        low, high = say(self.low), "" if self.high == math.inf else say(self.high)
-        if not high:
-            return f"at least {low}" if self.low else "unknown"
-        return low if low == high else f"{low} to {high}"
-
-
-def total(spans: Sequence[Span] | Mapping[str, Span]) -> Span:
-    """Sum of spans."""
-    spans = list(spans.values()) if isinstance(spans, Mapping) else list(spans)
-    return sum(spans, Span.of(0))
 
 
 @dataclass(frozen=True)
@@ -357,24 +310,6 @@ def mitigation_calls(mitigation: Config, model: Config, samples: Span) -> Span:
     adjusting = Span(3, 3 + 2 * mitigation["steps"])
     generating = Span.of(model["steps"] * passes(model))
     return samples * (adjusting + generating)
-
-
-def inversion_calls(inversion: Config, targets: Span) -> Span:
-    """Network evaluations of inversions. A backward pass counts as one, because the weights are frozen.
-
-    At best an image passes its first test. At worst it takes all steps, and each of its tests only fails at the last noise. A
-    test at a guidance scale other than 1 takes two evaluations for each sampler step.
-    """
-    from ..._models.inversion.plans import configured_plan
-
-    plan = configured_plan(inversion)
-    period, costs = plan.weights.check_every, [1 if scale == 1 else 2 for scale in plan.acceptance.scales]
-    checks = plan.steps // period
-    test = plan.acceptance.samples * plan.sampler_steps
-    first = 0 if plan.prior_check else 2 * period * plan.batch
-    replays = Span(0, 2 * inversion["replays"] * plan.sampler_steps * max(costs))
-    worst = 2 * plan.steps * plan.batch + (checks + int(plan.prior_check)) * test * sum(costs)
-    return targets * inversion["seeds"] * (Span(first + test * min(costs), worst) + replays)
 
 
 def comparison_calls(inversion: Config, targets: Span) -> Span:

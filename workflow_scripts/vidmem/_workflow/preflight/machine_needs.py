@@ -24,8 +24,8 @@ from ...errors import VidmemError
 from ..estimate.downloads import presets_of
 from ..estimate.quantities import size_of
 from ..estimate.sizes import size_audit
+from ..estimate.spans import Span, total
 from ..estimate.storage import audit_storage
-from ..estimate.workload import Span, total
 from .needs import Need, in_words
 
 DISTRIBUTIONS = {"PIL": "pillow", "ale_py": "ale-py", "cv2": "opencv-python-headless", "faiss": "faiss-cpu",

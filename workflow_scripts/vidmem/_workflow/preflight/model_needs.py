@@ -46,7 +46,7 @@ from ...errors import VidmemError, fetch_command
 from ..estimate.downloads import download_of, weight_names
 from ..estimate.fitted_models import fit_model
 from ..estimate.quantities import size_of
-from ..estimate.workload import Span
+from ..estimate.spans import Span
 from ..loading.machines import machine_of
 from ..sizing.published_sizes import PUBLISHED, Known
 from .model_sizes import (

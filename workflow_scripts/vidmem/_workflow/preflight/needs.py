@@ -8,7 +8,7 @@ from pathlib import Path
 
 from ...errors import VidmemError
 from ..estimate.quantities import size_of
-from ..estimate.workload import Span
+from ..estimate.spans import Span
 
 STATES = {"here": "here", "fetch": "to fetch", "missing": "MISSING", "unknown": "unknown"}
 SECTIONS = ("Weights", "Models", "Lists", "Training data", "Memory", "Jobs", "Disk", "Packages")
