@@ -185,13 +185,13 @@ def test_an_inversion_fits_its_card_and_goes_on_in_its_number_format(tmp_path):
     Path("inversions/one.checkpoint").touch()
     Path("model.json").write_text(json.dumps({"path": prepared.settings.inversion["path"]}))
     Path(call.LOADING).write_text('{"dtype": "float32"}')
-    cost = call._with_stored_dtype(prepared, tmp_path).cost("cuda")
+    cost = call.with_stored_dtype(prepared, tmp_path).cost("cuda")
     assert (cost.dtype, cost.offload) == ("float32", "sequential")
 
 
 def test_invert_takes_a_gpu_that_no_job_holds(root):
     program = (
-        "import os; from vidmem._cli.invert_command import _claim_gpu; _claim_gpu(); print(os.getenv('CUDA_VISIBLE_DEVICES'))"
+        "import os; from vidmem._cli.invert_command import claim_gpu; claim_gpu(); print(os.getenv('CUDA_VISIBLE_DEVICES'))"
     )
     environment = os.environ | {"CUDA_VISIBLE_DEVICES": "0,1", "PYTHONPATH": str(root / "workflow_scripts")}
     with try_lock("0"):

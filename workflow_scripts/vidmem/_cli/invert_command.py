@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 
 from .._api.inversion.options import Options
 from .._base.machine.installed import require
+from .._models.named_function import split_name
 from .._workflow.setup.folder_options import COUNT, OF_MODEL, PROMPTING, READING, SETTINGS
 from ..errors import VidmemError
 
@@ -61,8 +62,8 @@ def run_invert_command(given: argparse.Namespace) -> int:
         VidmemError: see vidmem.invert.
     """
     require("vidmem invert")
-    if given.device != "cpu" and not given.estimate:
-        _claim_gpu()
+    if given.device != "cpu" and not given.estimate and not split_name(given.model):  # a function may use several GPUs
+        claim_gpu()
     from .._api.inversion.call import prepare, run
     from .._api.inversion.result import save_result
     from .._base.machine.faults import naming_machine_faults
@@ -96,7 +97,7 @@ def run_invert_command(given: argparse.Namespace) -> int:
     return 0
 
 
-def _claim_gpu() -> None:
+def claim_gpu() -> None:
     """Take a GPU that no job and no other inversion has, and hide the others before torch sees them."""
     from .._base.machine.devices import claim_device, hide_unusable_or_full
     from .._base.machine.gpu_driver import visible_gpus

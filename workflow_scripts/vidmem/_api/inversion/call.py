@@ -127,7 +127,7 @@ def invert(
     seed: int = 0,
     dtype: str | None = None,
     device: str = "auto",
-    offload: str | None = None,
+    offload: str | None = "none",
     descriptors: str | None = None,
     weights: Path | str | None = None,
     out: Path | str | None = None,
@@ -159,7 +159,7 @@ def invert(
         dtype: number format of a saved model's weights. By default bfloat16 where float32 would be too large or too slow.
         device: 'auto', 'cpu' or 'cuda', for a saved model.
         offload: 'model' keeps one network of a saved model on the GPU at a time, and 'sequential' one block of its denoiser.
-            By default the least that fits; 'none' forbids it. A loaded pipeline keeps its own offload, and its weights in fp8.
+            None takes the least that fits. A loaded pipeline keeps its own offload, and its weights in fp8.
         descriptors, weights: the preset of SSCD that compares samples with items, and its weights; see `compare`.
         out: folder for invmm.csv, invmm.json and invmm.html. With a saved model, a second call resumes the first.
         progress: whether the estimate, a progress bar and a line for each finished item are shown.
@@ -208,7 +208,7 @@ def prepare(items: Any, model: Any, held_out: Any, options: Options, scratch: Pa
 
 def run(prepared: Prepared, folder: Path) -> InversionResult:
     """Load the model and invert all items. `folder` keeps what a later run needs to go on."""
-    prepared = _with_stored_dtype(prepared, folder)
+    prepared = with_stored_dtype(prepared, folder)
     settings, options = prepared.settings, prepared.options
     device = "cuda" if has_gpu(options.device) else "cpu"
     if options.offloads and device == "cpu":
@@ -252,7 +252,7 @@ def run(prepared: Prepared, folder: Path) -> InversionResult:
     return InversionResult.of_items(inversion_table(found, sampler.is_alike), about, found, notes, sampler._asdict())
 
 
-def _with_stored_dtype(prepared: Prepared, folder: Path) -> Prepared:
+def with_stored_dtype(prepared: Prepared, folder: Path) -> Prepared:
     """Go on in the number format of the stored inversions. Another device might choose another one, and start them again."""
     if prepared.options.dtype or prepared.folder is None or not any(folder.glob("inversions/*.checkpoint")):
         return prepared

@@ -343,8 +343,7 @@ def memory_needs(config: Config, models: Mapping[str, Config], cache: Path, on_c
 def _memory(model: Config, cache: Path, room: float, device: str) -> tuple[str, str, str]:
     """State, words and remedy for a model's memory. The state is 'here' only if all its weights are counted and fit."""
     known, offload = _known_weights(model, cache), model.get("offload", "none")
-    apart = offload == "none" or "pipeline" not in known.counts
-    least = least_memory(known.counts if apart else {}, model["dtype"], offload)
+    least = least_memory(known.counts, model["dtype"], offload)
     if not least:
         why = "layers come one at a time (offload: sequential)" if offload == "sequential" else "the model is not here"
         return "unknown", f"{why}; {device}", ""
