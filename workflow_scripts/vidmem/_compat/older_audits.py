@@ -448,24 +448,21 @@ def _networks(verdict: Mapping[str, Any]) -> dict[str, str]:
 
 
 def with_other_weights(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Mapping[str, Any], str]:
-    """The older of two verdicts as the gate compares it, and a note; '' unless one preset had different weights in them.
+    """The older of two verdicts as the gate compares it, and a note; '' unless their SSCD differs.
 
-    Releases took the default network from a wheel, and now it comes from Meta.
+    Releases took the default network from a wheel, and now it comes from Meta. On a cluster, they never ran it on a GPU.
     """
     mine, theirs = _networks(now), _networks(before)
     changed = sorted(preset for preset in mine.keys() & theirs.keys() if mine[preset] != theirs[preset])
-    if not changed:
+    if changed:
+        hashes = f"{theirs[changed[0]][:8]} before, {mine[changed[0]][:8]} now"
+        note = f"the weights of SSCD differ ({hashes}), and so do the scores, a little"
+    elif len({any(preset.startswith("sscd-288-gpu") for preset in presets) for presets in (mine, theirs)}) > 1:
+        note = "only one audit computed its descriptors on a GPU (sscd-288-gpu), so the scores differ a little"
+    else:
         return before, ""
     models = {name: model | {"other_weights": True} for name, model in before["models"].items()}
-    hashes = f"{theirs[changed[0]][:8]} before, {mine[changed[0]][:8]} now"
-    return {**before, "models": models}, f"the weights of SSCD differ ({hashes}), and so do the scores, a little"
-
-
-def device_note(now: Mapping[str, Any], before: Mapping[str, Any]) -> str:
-    """A note for the gate if only one audit ran the default network on a GPU; else ''. Up to 0.7.0, none on a cluster did."""
-    if len({any(preset.startswith("sscd-288-gpu") for preset in _networks(verdict)) for verdict in (now, before)}) == 1:
-        return ""
-    return "only one audit computed its descriptors on a GPU (sscd-288-gpu), so the scores differ a little"
+    return {**before, "models": models}, note
 
 
 def _has_first_pass(model: Mapping[str, Any]) -> bool:

@@ -7,7 +7,6 @@ from typing import Any
 
 from ..._base.text import on_one_line, percent
 from ..._compat.older_audits import (
-    device_note,
     first_pass_note,
     has_named_prompts,
     version_note,
@@ -90,7 +89,6 @@ def as_compared(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Mapp
     models = [(now["models"][mine], before["models"][theirs]) for mine, theirs in paired_models(now, before).items()]
     corpus = "" if "of_any_corpus" in before else check_corpus(now, before, models)
     notes = [read, lost, excluded, covered, corpus, weights, first_pass_note(now, before), version_note(now, before), sources]
-    notes.append(device_note(now, before))
     before = with_other_protocol(now, before, paired_models(now, before))
     return with_other_motion(now, with_other_thresholds(before)), notes
 
