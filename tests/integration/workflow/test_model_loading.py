@@ -18,10 +18,13 @@ from vidmem._cli.arguments import parse
 from vidmem._config.sharding import FITTED, models_to_fit
 from vidmem._models.built_sizes import count_parameters
 from vidmem._workflow.estimate import fitted_models
+from vidmem._workflow.loading.choice import Loading
+from vidmem._workflow.loading.generation import Generation
+from vidmem._workflow.loading.machines import H100
 from vidmem._workflow.setup import model_loading
 from vidmem._workflow.setup.folder_audit import completed_config, write_audit
 from vidmem._workflow.setup.folder_options import OF_MODEL, PROMPTING
-from vidmem._workflow.setup.user_edits import WRITTEN
+from vidmem._workflow.setup.user_edits import WRITTEN, edits_of
 from vidmem.errors import VidmemError
 from wan_sizes import save_configurations
 
@@ -117,6 +120,7 @@ def test_stored_samples_keep_what_they_depend_on(first, later):
     (parts := FILE.parent / "data/generated-wan/parts").mkdir(parents=True)
     (parts / "one.npy").touch()
     cards(later)
+    assert audit("-n --dtype float16 --frames 33")["dtype"] == "float16"
     after = audit()
     assert {key for key in after if after[key] != before[key]} == {"offload"}
 
@@ -133,6 +137,26 @@ def test_edits_hold_until_an_option_replaces_them(capsys):
     assert told.count("models.wan.steps was 8 and is 4") == 1
     assert audit("--guidance 2")["guidance"] == 2
     assert audit()["guidance"] == 5
+
+
+def test_a_value_that_is_set_back_is_no_edit():
+    audit()
+    for shards in (3, 1):
+        edit({}, shards=shards)
+        audit()
+        assert edits_of(FILE) == ({("shards",): 3} if shards == 3 else {})
+
+
+def test_keys_after_config_count_as_stated(capsys):
+    cards(8)
+    model = audit("""--config models={"wan":{"device_map":"balanced","dtype":"float16"}}""")
+    assert model["offload"] == "none"
+    assert "float16, no offload" in capsys.readouterr().err
+
+
+def test_an_image_has_one_frame_whatever_its_key_says(counts):
+    models = [{"pipeline": "QwenImagePipeline", "size": [512, 512], "frames": frames} for frames in (1, 16)]
+    assert len({Generation(model, Path("wan"), counts, H100).peak(Loading()) for model in models}) == 1
 
 
 def test_what_cannot_be_kept_is_named(capsys):

@@ -13,7 +13,7 @@ from ..._config.schema import Config
 from ..._models.saved_files import find_model, hub_cache, parameter_counts, with_commits
 from ...errors import VidmemError
 from ..loading.choice import Loading, configured_loading, loading_line
-from ..loading.generation import Generation, is_placed_by_others
+from ..loading.generation import PLACED_BY_OTHERS, Generation, is_placed_by_others
 from ..loading.machines import UNSEEN_GPU, Machine, machine_of
 from .inversion_cost import inversion_cost
 
@@ -38,7 +38,7 @@ def fit_model(config: Config, name: str, machine: Machine) -> tuple[str, str]:
         advice = "Its weights are not here yet; a job offloads them if they do not fit." if is_open else ""
         return loading.offload, loading_line(NAMES, loading, machine, advice=advice)
     if is_placed_by_others(model, folder):
-        return loading.offload, loading_line(NAMES, loading, machine, advice="It is quantized, or diffusers places it.")
+        return loading.offload, loading_line(NAMES, loading, machine, advice=PLACED_BY_OTHERS)
     if name in config["inversions"] and (cost := inversion_cost(model, folder, counts, machine, stated)):
         return cost.offload, cost.line(NAMES)
     generation = Generation(model, folder, counts, machine)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass
+from functools import cached_property
 from pathlib import Path
 from typing import Any
 
@@ -13,8 +14,11 @@ from ..._config.schema import Config
 from ..._models.activation_memory import decoding_bytes, denoising_bytes
 from ..._models.saved_configs import component_config
 from ..._models.saved_files import BYTES
+from ..._models.signatures import FRAMES, call_of
 from .choice import DENOISERS, Loading, choose_loading, is_slow_in_float32, loading_line
 from .machines import UNSEEN_GPU, Machine
+
+PLACED_BY_OTHERS = "It is quantized or has a device map, so its memory is not known."
 
 
 def is_placed_by_others(model: Config, folder: Path) -> bool:
@@ -42,7 +46,7 @@ class Generation:
         """Most bytes on the device at one time, for so many samples a call."""
         dtypes = self.model.get("dtypes", {})
         weights = {name: count * BYTES[dtypes.get(name, loading.dtype)] for name, count in self.counts.items()}
-        sample = (self.folder, self.model["size"], self.model["frames"])
+        sample = (self.folder, self.model["size"], self._frames)
         denoising = batch * denoising_bytes(*sample, loading.dtype)
         decoding = batch * decoding_bytes(*sample, dtypes.get("vae", loading.dtype), loading.tiling)
         if loading.offload == "model":
@@ -70,6 +74,12 @@ class Generation:
         if loading.dtype == "float32" and is_slow_in_float32(self.counts, self.machine):
             advice += f"Expect several times the speed with {dtype_option} {self._half_precision()}, which gives other samples."
         return loading_line(name, loading, self.machine, needed, advice)
+
+    @cached_property
+    def _frames(self) -> int:
+        """A model of images has the default of the key `frames`, too."""
+        call = call_of(self.model["pipeline"])
+        return self.model["frames"] if call is None or any(name in call for name in FRAMES) else 1
 
     def _half_precision(self) -> str:
         is_old_gpu = self.machine.device == "cuda" and self.machine != UNSEEN_GPU and not has_bfloat16()

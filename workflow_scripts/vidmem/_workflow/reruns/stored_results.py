@@ -10,6 +10,7 @@ from ..._compat.paper_runs import protocol_file
 from ..run.configuration import tell
 from ..run.context import Run
 from ..sizing.sharding import keep_sharding
+from ..sizing.stored import keep_loading
 from ..snakemake_internals.directives import refusing
 from ..snakemake_internals.patches.finished_jobs import record_finished_jobs
 from ..snakemake_internals.plan import Job
@@ -55,6 +56,8 @@ def record_plan(run: Run) -> None:
     if made := [path for job in due for path in job.output if path.startswith(f"{root}/")]:
         makes_data = any(path.startswith(f"{root}/data/") for path in made)
         keep_sharding(run.config, run.notes.gpus if makes_data else 0)
+        generating = sorted({job.wildcards.model for job in due if job.rule_name == "generate_clips"})
+        keep_loading(run.config, {name: run.audit.model(name) for name in generating})
         if run.notes.protocol and (makes_data or run.notes.protocol["released"]):
             save_json(protocol_file(run.audit.run), run.notes.protocol)
 

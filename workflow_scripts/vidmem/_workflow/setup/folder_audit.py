@@ -18,7 +18,7 @@ from ..._base.identity import slug
 from ..._base.levels import SIDE_AXES, SIDE_OPTIONS
 from ..._base.machine.system import DEVICE, WINDOWS, relative
 from ..._config.checks import OF_FOLDERS
-from ..._config.completion import check_schema, complete_config
+from ..._config.completion import complete_config
 from ..._config.schema import Config, load_schema
 from ..._config.strict_yaml import read_strictly
 from ..._datasets.folders.named_files import matching_paths
@@ -33,7 +33,7 @@ from .given_paths import is_dataset, is_folder, is_list, no_set_error
 from .given_sets import GivenSet
 from .path_words import with_joined_paths
 from .training_steps import sample_names_key
-from .user_edits import Key, edits_of, save_configuration, set_values
+from .user_edits import Key, check_written, edits_of, save_configuration, set_values
 
 FEW_BYTES = 10**10
 """Size of the files that one shard may hold, however few they are: some hours of video."""
@@ -112,15 +112,8 @@ def stored_configuration(given: argparse.Namespace) -> tuple[Path, _Keys]:
     file = Path("results", name_of(given.name or "-".join([*labels, *loaded])), "audit.yaml")
     stored = (read_strictly(file) or {}) if file.is_file() else {}
     if edits_of(file):  # a wrong value gets its error before anything is computed from it
-        _check_edited(file, stored)
+        check_written(stored, f"{file}, ")
     return file, stored
-
-
-def _check_edited(file: Path, stored: _Keys) -> None:
-    try:
-        check_schema(stored, load_schema(workflow_folder() / "rules/schemas/config.schema.yaml"))
-    except VidmemError as error:
-        raise VidmemError(error.expected, error.got, f"{file}, {error.where}", error.hint) from error
 
 
 def configuration_of(given: argparse.Namespace, others: Sequence[str], file: Path, stored: _Keys) -> _Keys:
@@ -166,11 +159,9 @@ def configuration_of(given: argparse.Namespace, others: Sequence[str], file: Pat
     settings |= labels_section(given, stored, file) | training_sources(given, stored) | _sample_names(given, stored)
     settings |= {"gpus": "all"} if not stored or "gpus" in stored else {}
     for name in map(name_of, _loaded_labels(given)):
-        from .model_loading import fitted_entry, machine_of_command
+        from .model_loading import loading_keys
 
-        machine = machine_of_command(settings.get("device", "auto"), others)
-        samples = file.parent / "data" / f"generated-{name}"
-        settings["models"][name] = fitted_entry(given.model, settings["models"][name], known.get(name, {}), samples, machine)
+        set_values(settings, loading_keys(given, others, name, settings, stored))
     return with_chosen_first_pass(settings, getattr(given, "first_pass", None), stored)
 
 

@@ -2,73 +2,113 @@
 
 from __future__ import annotations
 
+import os
 import sys
+from argparse import Namespace
 from collections.abc import Sequence
+from contextlib import suppress
+from copy import deepcopy
 from pathlib import Path
 from typing import Any
 
+import yaml
+
 from ..._base.machine.devices import hide_unusable_or_full
 from ..._base.machine.gpu_driver import visible_gpus
+from ..._compat.settings import section
 from ..._config.executor import submits_jobs
+from ..._config.first_look import is_of_folders
 from ..._config.schema import Config
+from ..._config.strict_yaml import read_strictly
 from ..._models.built_sizes import count_parameters
 from ...errors import VidmemError
 from ..loading.choice import Loading, loading_line, stated_loading
-from ..loading.generation import Generation, is_placed_by_others
+from ..loading.generation import PLACED_BY_OTHERS, Generation, is_placed_by_others
 from ..loading.machines import UNSEEN_GPU, Machine, machine_of_run
+from ..sizing.stored import keep_loading, read_record, record_file
 from .saved_model import settings_of_model
+from .user_edits import Key, check_written, flat_values, set_values
 
 USUAL_BATCH = 4
 """As in the schema."""
 
 
-def machine_of_command(device: str, others: Sequence[str]) -> Machine:
-    """Where a command loads its model. `device` is that of its configuration, and `others` are its options for Snakemake."""
-    words = [word.removeprefix("--config=").removeprefix("--resources=") for word in others]
-    device = next((word.removeprefix("device=") for word in reversed(words) if word.startswith("device=")), device)
-    may_use_gpus = device != "cpu" and "gpu=0" not in words
+def loading_keys(given: Namespace, others: Sequence[str], name: str, settings: Config, stored: Config) -> dict[Key, Any]:
+    """The keys that make the model of --model fit its device, where their defaults do not. Prints how it is loaded.
+
+    Args:
+        others: the options for Snakemake.
+        name: the name of the model.
+        settings: the new configuration, with the user's options and edits.
+        stored: that of the last command; {} if there was none.
+
+    Raises:
+        VidmemError: a wrong value, or an offload without a GPU.
+    """
+    config = _with_overrides(settings, getattr(given, "configurations", ()), others)
+    entry = config["models"][name]
+    machine = _machine_of(config.get("device", "auto"), others)
+    former = _keys_of_samples(stored, name)
+    if given.offload not in (None, "none") and machine.device == "cpu" and not former:
+        raise VidmemError("a GPU to offload from", "none", "--offload", "leave it out, or plan with --device cuda")
+    if "function" in entry:
+        print(f"Loading {name} on {machine.name}, as its function builds it.", file=sys.stderr)
+        return {}
+    loading, batch = _fit(name, entry, settings_of_model(given.model), former, machine)
+    chosen = _as_keys(loading, batch).items() - _as_keys(Loading(), USUAL_BATCH).items()
+    return {("models", name, *key): value for key, value in sorted(chosen) if key not in flat_values(entry)}
+
+
+def _as_keys(loading: Loading, batch: int) -> dict[Key, Any]:
+    return flat_values({"dtype": loading.dtype, "offload": loading.offload, "vae": {"tiling": loading.tiling}, "batch": batch})
+
+
+def _with_overrides(settings: Config, files: Sequence[str], others: Sequence[str]) -> Config:
+    """A checked copy of some settings, with what further files and --config say of their models and their device."""
+    overrides = [read_strictly(file) or {} for file in files if os.path.isfile(file) and not is_of_folders(file)]
+    for word in others:
+        key, _, value = word.removeprefix("--config=").partition("=")
+        with suppress(yaml.YAMLError):  # Snakemake reports it
+            overrides += [{key: yaml.safe_load(value)}] if value else []
+    config = deepcopy(settings)
+    wanted = [("device",), *(("models", name) for name in settings["models"])]
+    for override in overrides:
+        set_values(config, {key: value for key, value in flat_values(section(override)).items() if key[:2] in wanted})
+    check_written(config)
+    return config
+
+
+def _machine_of(device: str, others: Sequence[str]) -> Machine:
+    may_use_gpus = device != "cpu" and {"gpu=0", "--resources=gpu=0"}.isdisjoint(others)
     on_cluster = submits_jobs(others)
     if may_use_gpus and not on_cluster and visible_gpus() and (fault := hide_unusable_or_full()):
         print(f"A GPU is left out, because {fault}", file=sys.stderr)
     return machine_of_run(device, may_use_gpus, on_cluster)
 
 
-def fitted_entry(place: str, entry: Config, stored: Config, samples: Path, machine: Machine) -> Config:
-    """The entry of a model, with the keys that make it fit a device where their defaults do not. Prints how it is loaded.
+def _keys_of_samples(stored: Config, name: str) -> Config:
+    """The keys with which the stored samples of a model were generated; {} if there are none."""
+    if name not in stored.get("models", {}) or not any(record_file(stored).parent.glob(f"data/generated-{name}/**/*.npy")):
+        return {}
+    if name not in read_record(stored).get("generated", {}):  # up to 0.7.0, only the configuration had them
+        keep_loading(stored, {name: stored["models"][name]})
+    return read_record(stored)["generated"][name]
 
-    Args:
-        place: the value of --model.
-        entry: its keys, with the user's options and edits.
-        stored: its keys in the last run; {} if there was none.
-        samples: the folder of its samples.
 
-    Raises:
-        VidmemError: an offload is stated, and there is no GPU.
-    """
-    has_samples = bool(stored) and any(samples.glob("**/*.npy"))
-    stated = stated_loading(entry)
-    if stated.get("offload", "none") != "none" and machine.device == "cpu" and not has_samples:
-        raise VidmemError("a GPU to offload from", "none", "the option offload", "leave it out, or plan with --device cuda")
-    if "function" in entry:
-        print(f"Loading {entry['label']} on {machine.name}, as its function builds it.", file=sys.stderr)
-        return entry
-    kept = _kept_loading(entry, stored) if has_samples else {}
-    folder = settings_of_model(place)
+def _fit(name: str, entry: Config, folder: Path, former: Config, machine: Machine) -> tuple[Loading, int]:
+    """Choose the loading and the batch, and print the line."""
+    kept = _kept_loading(entry, former) if former else {}
+    stated = kept | stated_loading(entry)
     if is_placed_by_others(entry, folder):
-        loading = Loading(**kept | stated)
-        print(
-            loading_line(entry["label"], loading, machine, advice="It is quantized, or diffusers places it."), file=sys.stderr
-        )
-        return _with_loading(entry, loading)
+        print(loading_line(name, Loading(**stated), machine, advice=PLACED_BY_OTHERS), file=sys.stderr)
+        return Loading(**stated), USUAL_BATCH
     generation = Generation(entry, folder, count_parameters(folder), machine)
-    loading = generation.choose(kept | stated)
-    print(generation.line(entry["label"], loading, "--dtype"), file=sys.stderr)
+    loading = generation.choose(stated)
+    print(generation.line(name, loading, "--dtype"), file=sys.stderr)
     if machine == UNSEEN_GPU:  # each job chooses the offload for the GPU that it gets
         loading = loading._replace(offload="none")
     # The last bits of a sample depend on its batch, so a run that goes on keeps that, too.
-    batch = stored.get("batch", USUAL_BATCH) if "tiling" in kept else generation.largest_batch(loading, USUAL_BATCH)
-    fitted = _with_loading(entry, loading)
-    return fitted if batch == USUAL_BATCH or "batch" in entry else fitted | {"batch": batch}
+    return loading, former.get("batch", USUAL_BATCH) if "tiling" in kept else generation.largest_batch(loading, USUAL_BATCH)
 
 
 def _kept_loading(entry: Config, stored: Config) -> dict[str, Any]:
@@ -78,10 +118,3 @@ def _kept_loading(entry: Config, stored: Config) -> dict[str, Any]:
         entry[key] == stored.get(key) for key in ("size", "frames")
     )
     return {"dtype": former.dtype} | ({"tiling": former.tiling} if is_same else {})
-
-
-def _with_loading(entry: Config, loading: Loading) -> Config:
-    keys = {key: getattr(loading, key) for key in ("dtype", "offload") if getattr(loading, key) != getattr(Loading(), key)}
-    if loading.tiling:
-        keys["vae"] = entry.get("vae", {}) | {"tiling": True}
-    return entry | keys

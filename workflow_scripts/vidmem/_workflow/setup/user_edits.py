@@ -10,8 +10,11 @@ from typing import Any
 
 import yaml
 
-from ..._config.schema import Config
+from ..._base.code_location import workflow_folder
+from ..._config.completion import check_schema
+from ..._config.schema import Config, load_schema
 from ..._config.strict_yaml import read_strictly
+from ...errors import VidmemError
 
 WRITTEN = ".written.yaml"
 Key = tuple[str, ...]
@@ -22,6 +25,14 @@ def edits_of(file: Path) -> dict[Key, Any]:
     """The values that the user has changed or added. None are known of a file that a release up to 0.7.0 wrote."""
     written = _read(file.with_name(WRITTEN))
     return _changed(_read(file), written) if written else {}
+
+
+def check_written(settings: Config, origin: str = "") -> None:
+    """Raise VidmemError for a key or a value that the schema refuses. `origin` stands before the key in its place."""
+    try:
+        check_schema(settings, load_schema(workflow_folder() / "rules/schemas/config.schema.yaml"))
+    except VidmemError as error:
+        raise VidmemError(error.expected, error.got, origin + error.where, error.hint) from error
 
 
 def set_values(settings: Config, values: Mapping[Key, Any]) -> None:
@@ -39,17 +50,18 @@ def save_configuration(file: Path, settings: Config) -> None:
     """Write a configuration. Name the user's edits that it keeps, and each value that it replaces and that may be one."""
     stored = _read(file)
     written = _read(file.with_name(WRITTEN))
-    new = _flat(settings)
+    new = flat_values(settings)
     kept = {key: value for key, value in edits_of(file).items() if key in new and new[key] == value}
     if kept:
         told = ", ".join(f"{'.'.join(key)}: {_shown(kept, key)}" for key in kept)
         print(f"Your edits of {file} still hold: {told}. Delete them there to undo them.", file=sys.stderr)
     # Whoever set a key of a model that generates here, another value may cost its samples.
-    of_models = [key for key in stored if stored.get((*key[:2], "kind")) == "diffusers"]
+    of_models = [key for key in stored | new if stored.get((*key[:2], "kind")) == "diffusers"]
     deleted = [key for key in written if key not in stored] if stored else []
     _name_replaced(file, [*_changed(stored, written), *deleted, *of_models], stored, new)
     own: Config = {}
     set_values(own, {key: value for key, value in new.items() if key not in kept})
+    set_values(own, {key: written[key] for key in kept if key in written})  # so that a value which is set back is no edit
     file.parent.mkdir(parents=True, exist_ok=True)
     file.write_text(yaml.safe_dump(settings, sort_keys=False), encoding="utf-8")
     file.with_name(WRITTEN).write_text(yaml.safe_dump(own, sort_keys=False), encoding="utf-8")
@@ -70,13 +82,13 @@ def _changed(values: Mapping[Key, Any], earlier: Mapping[Key, Any]) -> dict[Key,
 
 
 def _read(file: Path) -> dict[Key, Any]:
-    return _flat(read_strictly(file) or {}) if file.is_file() else {}
+    return flat_values(read_strictly(file) or {}) if file.is_file() else {}
 
 
-def _flat(settings: Mapping[str, Any], above: Key = ()) -> dict[Key, Any]:
+def flat_values(settings: Mapping[str, Any], above: Key = ()) -> dict[Key, Any]:
     """The values at all depths. A list is one value."""
     values: dict[Key, Any] = {}
     for name, value in settings.items():
         key = (*above, str(name))
-        values |= _flat(value, key) if value and isinstance(value, dict) else {key: value}
+        values |= flat_values(value, key) if value and isinstance(value, dict) else {key: value}
     return values

@@ -40,6 +40,14 @@ def update_record(config: Mapping[str, Any], keys: Config) -> None:
         save_json(record_file(config), record | keys)
 
 
+def keep_loading(config: Mapping[str, Any], models: Mapping[str, Config]) -> None:
+    """Record with which keys some models generate. Their configuration cannot tell that later, as a dry run may rewrite it."""
+    keys = ("dtype", "vae", "batch", "size", "frames")
+    begun = {name: {key: model[key] for key in keys if key in model} for name, model in models.items()}
+    if begun:
+        update_record(config, {"generated": read_record(config).get("generated", {}) | begun})
+
+
 def shards_of_files(folders: Sequence[Path], column: str, usual: int) -> int | None:
     """The number of shards with which some sets were written; None if no shard is finished.
 
