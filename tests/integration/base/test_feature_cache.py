@@ -119,7 +119,9 @@ def test_writers_that_race_and_are_killed_harm_nobody(tmp_path):
             writer.join()
         assert [writer.exitcode for writer in writers] == [-signal.SIGKILL] * 2
         fill(range(100), 50_000)
-        assert fill(range(100), 50_000) == []
+        new = range(10**6, 10**6 + 100)  # those that the writers left may be the oldest, and so be evicted next
+        fill(new, 50_000)
+        assert fill(new, 50_000) == []
 
 
 def test_a_lock_that_is_not_released_costs_one_wait(folder, monkeypatch, caplog):
