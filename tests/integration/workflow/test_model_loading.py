@@ -15,9 +15,11 @@ from vidmem._api.inversion import call
 from vidmem._api.inversion.options import Options
 from vidmem._base.machine.devices import Device, try_lock
 from vidmem._cli.arguments import parse
+from vidmem._config.audit import Audit
 from vidmem._config.sharding import FITTED, models_to_fit
 from vidmem._models.built_sizes import count_parameters
 from vidmem._workflow.estimate import fitted_models
+from vidmem._workflow.loading import denoiser_time
 from vidmem._workflow.loading.choice import Loading
 from vidmem._workflow.loading.generation import Generation
 from vidmem._workflow.loading.machines import H100
@@ -25,6 +27,7 @@ from vidmem._workflow.setup import model_loading
 from vidmem._workflow.setup.folder_audit import completed_config, write_audit
 from vidmem._workflow.setup.folder_options import OF_MODEL, PROMPTING
 from vidmem._workflow.setup.user_edits import WRITTEN, edits_of
+from vidmem._workflow.sizing.costs import CostModel
 from vidmem.errors import VidmemError
 from wan_sizes import save_configurations
 
@@ -157,6 +160,16 @@ def test_keys_after_config_count_as_stated(capsys):
 def test_an_image_has_one_frame_whatever_its_key_says(counts):
     models = [{"pipeline": "QwenImagePipeline", "size": [512, 512], "frames": frames} for frames in (1, 16)]
     assert len({Generation(model, Path("wan"), counts, H100).peak(Loading()) for model in models}) == 1
+
+
+def test_a_large_model_in_float32_is_planned_with_more_time(monkeypatch, counts):
+    monkeypatch.setattr(denoiser_time, "parameter_counts", lambda *_: counts)
+    audit()
+    seconds = {}
+    for dtype in ("float32", "bfloat16"):
+        edit({"path": "wan", "dtype": dtype})
+        seconds[dtype] = CostModel(Audit(completed_config(yaml.safe_load(FILE.read_text())))).evaluation_s("wan")
+    assert seconds["float32"] > 2 * seconds["bfloat16"]
 
 
 def test_what_cannot_be_kept_is_named(capsys):

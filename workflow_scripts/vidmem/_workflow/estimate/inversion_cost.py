@@ -13,20 +13,19 @@ from pathlib import Path
 
 from ..._base.machine.number_formats import FLOAT32_ALONE
 from ..._config.schema import Config
-from ..._models.network_cost import NetworkCost, Passes, network_cost, passes_that_fit
-from ..._models.saved_configs import component_config, per_latent, saved_scheduler
+from ..._models.network_cost import NetworkCost, Passes, passes_that_fit
+from ..._models.saved_configs import saved_scheduler
 from ..._models.saved_files import BYTES, find_model, hub_cache, least_memory, parameter_counts
 from ..._models.schedulers import FLOW, noising_of
 from ...errors import VidmemError
-from ..loading.choice import DENOISERS, LARGE, Loading, choose_loading, configured_loading, is_slow_in_float32, loading_line
+from ..loading.choice import LARGE, Loading, choose_loading, configured_loading, is_slow_in_float32, loading_line
+from ..loading.denoiser_time import TRANSFER_SPEED, denoiser_cost
 from ..loading.machines import Machine, machine_of
 from .quantities import duration, size_of
 from .spans import Span
 
 PASS_S, FRAME_S = 0.01, 0.1
 """Seconds that even the smallest network takes for a pass, and that one core takes to describe a frame by SSCD."""
-TRANSFER_SPEED = 10e9
-"""Bytes per second at which offloaded weights are assumed to move to or from a GPU: a third of the peak of PCIe 4."""
 LEANER_OFFLOAD = {"none": "model", "model": "sequential"}
 
 
@@ -163,17 +162,6 @@ def inversion_cost(
     else:
         dtypes = ["bfloat16"] if is_slow_in_float32(counts, machine) else ["float32", "bfloat16"]
     return cost_of(choose_loading(lambda loading: cost_of(loading).memory, machine, stated, dtypes))
-
-
-def denoiser_cost(model: Config, folder: Path, counts: Mapping[str, float]) -> tuple[str, NetworkCost] | None:
-    """The name of a saved pipeline's denoiser and the cost of one pass; None if the files do not say enough."""
-    name = next((name for name in DENOISERS if counts.get(name)), None)
-    pixels, frames = per_latent(folder)
-    if name is None or pixels is None:
-        return None
-    latents = ((model["frames"] - 1) // (frames or 1) + 1) * (model["size"][0] // pixels) * (model["size"][1] // pixels)
-    config = component_config(folder / name) or component_config(folder)
-    return name, network_cost(config, int(counts[name]), latents)
 
 
 def _cost_in(

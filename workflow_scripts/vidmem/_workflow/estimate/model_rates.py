@@ -12,10 +12,11 @@ from ..._models.network_cost import UNET_OPERATIONS
 from ..._models.saved_files import find_model, hub_cache, parameter_counts
 from ...errors import VidmemError
 from ..loading.choice import DENOISERS
+from ..loading.denoiser_time import denoiser_cost
 from ..loading.machines import CORE_SPEED
 from ..sizing.costs import LARGEST_PIXEL_MODEL, CostModel
 from ..sizing.published_sizes import PUBLISHED
-from .inversion_cost import PASS_S, InversionCost, denoiser_cost
+from .inversion_cost import PASS_S, InversionCost
 from .rates import Rate, evaluation_rate
 from .rule_work import Work
 from .workload import frames_made
@@ -50,7 +51,7 @@ def model_rate(work: Work, known: Sequence[Rate], costs: CostModel, inversions: 
         source = f"counted from its configuration, at {inversion.speed_text()} of {inversion.machine.name}"
     else:
         seconds = costs.evaluation_s(work.name) * frames / model["frames"]
-        source = "assumed from the pixels of a sample"
+        source = "assumed from the pixels of a sample, or from the size of its denoiser"
     return Rate(model["path"], "", "evaluation", seconds, 0.0, source)
 
 

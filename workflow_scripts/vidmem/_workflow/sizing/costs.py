@@ -5,12 +5,14 @@ from __future__ import annotations
 import math
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping
+from functools import cache
 from itertools import combinations_with_replacement
 from types import MappingProxyType
 from typing import NamedTuple
 
 from ..._config.audit import Audit
 from ..._config.first_pass import stored_estimator, stored_preset
+from ..loading.denoiser_time import counted_pass_s
 from .gpus import gpu_uses
 from .quantities import DIMENSION, Quantities, SetSize
 from .table import cost_table, costs_of
@@ -73,6 +75,7 @@ class CostModel:
         self.gpu_rates: dict[str, float] = cost_table()["gpu"] | audit.config["estimate"].get("gpu", {})
         self._quantities = Quantities(audit, amounts)
         self._gpu_uses = gpu_uses(audit, own_environments)
+        self._counted_s = cache(self._count_pass)
         self._has_gpu = has_gpu and audit.config["device"] != "cpu"
 
     def amounts(self, name: str) -> SetSize:
@@ -229,7 +232,12 @@ class CostModel:
         assumed = cost_table()["denoiser_s_per_megapixel"] * keys["frames"] * math.prod(keys["size"]) / 1e6
         if max(keys["size"]) <= LARGEST_PIXEL_MODEL:
             assumed *= PIXEL_MODEL_FACTOR
-        return self.audit.config["estimate"]["seconds"].get(model, assumed)
+        return self.audit.config["estimate"]["seconds"].get(model, max(assumed, self._counted_s(model)))
+
+    def _count_pass(self, model: str) -> float:
+        if model not in self.audit.loaded:
+            return 0
+        return counted_pass_s(self.audit.model(model), f"{self.audit.root}/models/{model}.json")
 
 
 def _product(factors: Collection[str], quantities: Mapping[str, float]) -> float:
