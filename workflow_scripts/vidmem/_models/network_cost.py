@@ -63,12 +63,21 @@ def network_cost(config: Mapping[str, Any], parameters: int, latent_pixels: int,
     return NetworkCost(operations, layers * layer, layers * tokens * width, recomputed, swapped, layers)
 
 
+def is_like_flux(config: Mapping[str, Any]) -> bool:
+    """Whether a denoiser is Flux or a relative. Files from before diffusers had the key axes_dims_rope only name the class."""
+    return "axes_dims_rope" in config or config.get("_class_name") == "FluxTransformer2DModel"
+
+
 def patch_pixels(config: Mapping[str, Any]) -> int:
-    """Latent pixels in one token."""
+    """Latent pixels in one token.
+
+    >>> patch_pixels({"_class_name": "FluxTransformer2DModel", "patch_size": 1})
+    4
+    """
     patch = config.get("patch_size") or 1
     if not isinstance(patch, int):
         return math.prod(patch)
-    is_packed_by_pipeline = patch == 1 and "axes_dims_rope" in config  # as Flux, which packs 2 x 2
+    is_packed_by_pipeline = patch == 1 and is_like_flux(config)  # which packs 2 x 2
     return 4 if is_packed_by_pipeline else patch**2 * (config.get("patch_size_t") or 1)
 
 

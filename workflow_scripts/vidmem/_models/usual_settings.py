@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import Any
 
+from .network_cost import is_like_flux
 from .signatures import FRAMES, RATES, configured_scale, defaults_of
 
 NATIVE_HZ = {"Wan": 16, "HunyuanVideo": 24, "SkyReels": 24, "Mochi": 30, "Cosmos2_5": 16}
@@ -57,7 +58,7 @@ def _size(network: Mapping[str, Any], pixels: int | None) -> list[int] | None:
     """Height and width that a network was built for, in pixels; None if its files do not say it."""
     side = network.get("sample_size")
     sides = [network.get("sample_height"), network.get("sample_width")] if side is None else side
-    if side is None and "axes_dims_rope" in network and not sides[0]:  # Flux and its relatives have no size of their own
+    if side is None and is_like_flux(network) and not sides[0]:  # Flux and its relatives have no size of their own
         return [1024, 1024]
     sides = sides if isinstance(sides, list) else [sides] * 2
     return [one * pixels for one in sides] if pixels and all(sides) else None
