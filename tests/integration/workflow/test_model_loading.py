@@ -73,7 +73,8 @@ def edit(model, **top):
 def test_float32_stays_where_it_fits_and_the_line_names_the_faster_format(capsys):
     model = audit()
     assert (model["dtype"], model["offload"], model["vae"]) == ("float32", "none", {})
-    (line,) = capsys.readouterr().err.splitlines()
+    sampling, line = capsys.readouterr().err.splitlines()
+    assert "50 steps at a guidance scale of 5" in sampling
     assert "Loading wan on this GPU: float32" in line
     assert "--dtype bfloat16" in line
 

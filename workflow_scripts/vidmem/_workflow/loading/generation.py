@@ -71,6 +71,8 @@ class Generation:
             best = self.choose({})
             remedy = f"this would: {best}" if self.machine.holds(self.peak(best)) else "take fewer frames or a smaller size"
             advice = f"That may not fit; {remedy}. "
+        elif loading.offload == "sequential":
+            advice = "This offload is slow; a larger GPU or quantization avoids it. "
         if loading.dtype == "float32" and is_slow_in_float32(self.counts, self.machine):
             advice += f"Expect several times the speed with {dtype_option} {self._half_precision()}, which gives other samples."
         return loading_line(name, loading, self.machine, needed, advice)

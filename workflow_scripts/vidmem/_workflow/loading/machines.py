@@ -51,7 +51,8 @@ def machine_of(device: str, assumed: Machine = H100) -> Machine:
     if device != "cuda":
         return Machine("cpu", psutil.virtual_memory().total, "this CPU")
     gpus = gpu_memory()
-    return Machine("cuda", min(gpus), "this GPU") if gpus else assumed
+    name = "this GPU" if len(set(gpus)) == 1 else "the smallest GPU in CUDA_VISIBLE_DEVICES"
+    return Machine("cuda", min(gpus), name) if gpus else assumed
 
 
 def machine_of_run(device: str, may_use_gpus: bool, on_cluster: bool) -> Machine:

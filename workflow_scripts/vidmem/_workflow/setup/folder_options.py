@@ -118,7 +118,7 @@ OF_MODEL: dict[str, dict[str, Any]] = {
     "size": {"type": _shaped(r"[1-9]\d*x[1-9]\d*", "a size such as 480x832", lambda text: [*map(int, text.split("x"))]),
              "metavar": "HxW", "help": "size of a sample; default: that of the model"},
     "fps": {"type": POSITIVE, "metavar": "HZ", "help": "frame rate of the model; default: that of the pipeline"},
-    "guidance": {"type": _SCALE, "metavar": "SCALE", "help": "default: that of the pipeline; distilled models need 1 or 0"},
+    "guidance": {"type": _SCALE, "metavar": "SCALE", "help": "default: that of the pipeline; Turbo and LCM models need 1"},
     "argument": SETTINGS | {"help": "for the pipeline's call; may be repeated"},
     "dtype": {"choices": ["float32", "float16", "bfloat16"], "help": "number format; default: float32 where that fits"},
     "offload": {"nargs": "?", "choices": OFFLOADS, "const": "model",

@@ -20,6 +20,7 @@ from ..._config.executor import submits_jobs
 from ..._config.first_look import is_of_folders
 from ..._config.schema import Config
 from ..._config.strict_yaml import read_strictly
+from ..._models.adapter_files import check_adapter_file
 from ..._models.built_sizes import count_parameters
 from ...errors import VidmemError
 from ..loading.choice import Loading, loading_line, stated_loading
@@ -45,6 +46,8 @@ def loading_keys(given: Namespace, others: Sequence[str], name: str, settings: C
     Raises:
         VidmemError: a wrong value, or an offload without a GPU.
     """
+    for adapter in filter(os.path.isfile, given.adapter or ()):
+        check_adapter_file(Path(adapter))
     config = _with_overrides(settings, getattr(given, "configurations", ()), others)
     entry = config["models"][name]
     machine = _machine_of(config.get("device", "auto"), others)
@@ -54,6 +57,9 @@ def loading_keys(given: Namespace, others: Sequence[str], name: str, settings: C
     if "function" in entry:
         print(f"Loading {name} on {machine.name}, as its function builds it.", file=sys.stderr)
         return {}
+    if not former and not given.steps and given.guidance is None and entry.keys() >= {"steps", "guidance"}:
+        sampling = f"{entry['steps']} steps at a guidance scale of {entry['guidance']:g}"
+        print(f"A sample takes {sampling}. For a Turbo or LCM model, state --steps and --guidance.", file=sys.stderr)
     loading, batch = _fit(name, entry, settings_of_model(given.model), former, machine)
     chosen = _as_keys(loading, batch).items() - _as_keys(Loading(), USUAL_BATCH).items()
     return {("models", name, *key): value for key, value in sorted(chosen) if key not in flat_values(entry)}
