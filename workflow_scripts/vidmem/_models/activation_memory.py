@@ -125,7 +125,7 @@ def _channels_per_pixel(config: Mapping[str, Any]) -> float:
 
 
 def _first_number(config: Mapping[str, Any], *keys: str) -> int:
-    """The number under the first key that has one; 0 if none has. Of a list over levels, it is the smallest."""
+    """The number under the first key that has one; 0 if none has. A list over levels gives its smallest."""
     for key in keys:
         stated = config.get(key)
         if numbers := [one for one in (stated if isinstance(stated, list) else [stated]) if isinstance(one, int)]:

@@ -47,7 +47,7 @@ def fit_model(config: Config, name: str, machine: Machine) -> tuple[str, str]:
 
 
 def loading_lines(config: Config, names: Iterable[str], machine: Machine) -> list[str]:
-    """How some models are loaded. Those that are loaded alike share a line."""
+    """How some models are loaded. Models share a line if they are loaded alike."""
     models: dict[str, list[str]] = {}
     for name in names:
         models.setdefault(fit_model(config, name, machine)[1], []).append(name)

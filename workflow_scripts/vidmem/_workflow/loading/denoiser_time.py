@@ -12,6 +12,7 @@ from ..._models.saved_configs import component_config, per_latent
 from ..._models.saved_files import BYTES, find_model, hub_cache, parameter_counts, with_commits
 from ...errors import VidmemError
 from .choice import DENOISERS
+from .generation import frames_of
 from .machines import GPU_SPEED
 
 TRANSFER_SPEED = 10e9
@@ -34,7 +35,7 @@ def counted_pass_s(model: Config, record: str) -> float:
     with suppress(VidmemError, OSError):  # the preflight says which file is damaged
         folder = find_model(model["path"], with_commits(model, record)["revision"], hub_cache())
         counts = parameter_counts(folder, model["variant"]) if folder else {}
-        if folder and (found := denoiser_cost(model, folder, counts)):
+        if folder and (found := denoiser_cost(model | {"frames": frames_of(model)}, folder, counts)):
             name, network = found
             moved_bytes = counts[name] * BYTES[model["dtype"]] if model.get("offload") == "sequential" else 0
             return network.operations / GPU_SPEED[model["dtype"]] + moved_bytes / TRANSFER_SPEED

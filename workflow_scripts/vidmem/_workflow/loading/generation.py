@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass
-from functools import cached_property
 from pathlib import Path
 from typing import Any
 
@@ -19,6 +18,12 @@ from .choice import DENOISERS, Loading, choose_loading, is_slow_in_float32, load
 from .machines import UNSEEN_GPU, Machine
 
 PLACED_BY_OTHERS = "It is quantized or has a device map, so its memory is not known."
+
+
+def frames_of(model: Config) -> int:
+    """The frames of a sample. An image has one, although its model has the default of the key `frames`."""
+    call = call_of(model["pipeline"])
+    return model["frames"] if call is None or any(name in call for name in FRAMES) else 1
 
 
 def is_placed_by_others(model: Config, folder: Path) -> bool:
@@ -46,7 +51,7 @@ class Generation:
         """Most bytes on the device at one time, for so many samples a call."""
         dtypes = self.model.get("dtypes", {})
         weights = {name: count * BYTES[dtypes.get(name, loading.dtype)] for name, count in self.counts.items()}
-        sample = (self.folder, self.model["size"], self._frames)
+        sample = (self.folder, self.model["size"], frames_of(self.model))
         denoising = batch * denoising_bytes(*sample, loading.dtype)
         decoding = batch * decoding_bytes(*sample, dtypes.get("vae", loading.dtype), loading.tiling)
         if loading.offload == "model":
@@ -76,12 +81,6 @@ class Generation:
         if loading.dtype == "float32" and is_slow_in_float32(self.counts, self.machine):
             advice += f"Expect several times the speed with {dtype_option} {self._half_precision()}, which gives other samples."
         return loading_line(name, loading, self.machine, needed, advice)
-
-    @cached_property
-    def _frames(self) -> int:
-        """A model of images has the default of the key `frames`, too."""
-        call = call_of(self.model["pipeline"])
-        return self.model["frames"] if call is None or any(name in call for name in FRAMES) else 1
 
     def _half_precision(self) -> str:
         is_old_gpu = self.machine.device == "cuda" and self.machine != UNSEEN_GPU and not has_bfloat16()
