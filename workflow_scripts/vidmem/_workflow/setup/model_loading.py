@@ -20,7 +20,6 @@ from ..._config.executor import submits_jobs
 from ..._config.first_look import is_of_folders
 from ..._config.schema import Config
 from ..._config.strict_yaml import read_strictly
-from ..._models.adapter_files import check_adapter_file
 from ..._models.built_sizes import count_parameters
 from ...errors import VidmemError
 from ..loading.choice import Loading, loading_line, stated_loading
@@ -46,8 +45,6 @@ def loading_keys(given: Namespace, others: Sequence[str], name: str, settings: C
     Raises:
         VidmemError: a wrong value, or an offload without a GPU.
     """
-    for adapter in filter(os.path.isfile, given.adapter or ()):
-        check_adapter_file(Path(adapter))
     config = _with_overrides(settings, getattr(given, "configurations", ()), others)
     entry = config["models"][name]
     machine = _machine_of(config.get("device", "auto"), others)
