@@ -7,7 +7,7 @@ from pathlib import Path
 from vidmem._base.logs import LOGGER
 from vidmem._base.store import save_table
 from vidmem._datasets.clip_frames import Frames
-from vidmem._extract.clip_features import load_queries
+from vidmem._extract.clip_features import queries_of_part
 from vidmem._pipeline import search as step
 from vidmem._pipeline.files import stated_footage
 from vidmem._pipeline.records import Corpus, GivenFrames, Queries, Search, Settings
@@ -19,11 +19,11 @@ from vidmem._search.references import ReferenceShards
 
 def search_content(inputs, search, metric, code, threads, device, destination: Path, given=None, settings=None, segments=None):
     settings = replace(settings or Settings(), search=section_of(Search, search), metrics={"content": metric}, device=device)
-    asked = inputs.query_clips, inputs.query_arrays, inputs.query_rows
-    queries = Queries({"content": load_queries(*asked)}, given=GivenFrames(getattr(inputs, "given", []), given or {}))
+    clips = inputs.query_clips
+    queries = Queries({"content": queries_of_part(inputs)}, given=GivenFrames(getattr(inputs, "given", []), given or {}))
     references = ReferenceShards.listed(inputs.references, "content")
     if settings.whole:
-        queries = replace(queries, footage=partial(Frames(asked[0], inputs.frames).recordings, Path(asked[0][0]).parent.name))
+        queries = replace(queries, footage=partial(Frames(clips, inputs.frames).recordings, Path(clips[0]).parent.name))
     indexes = {"content": CertifiedIndex.open(inputs.index, inputs.certificate, search, threads)}
     corpus = Corpus({"content": references}, stated_footage(references), indexes=indexes)
     found = step.search(queries, corpus, settings)

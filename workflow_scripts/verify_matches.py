@@ -7,7 +7,7 @@ from typing import Any
 from vidmem._base.logs import LOGGER
 from vidmem._base.store import load_table, save_table
 from vidmem._datasets.clip_frames import Frames
-from vidmem._extract.clip_features import load_queries
+from vidmem._extract.clip_features import queries_of_part
 from vidmem._pipeline.calibrate import search_negatives
 from vidmem._pipeline.real_items import excerpts_of
 from vidmem._pipeline.records import Corpus, Matches, Queries
@@ -30,7 +30,7 @@ if "snakemake" in globals():
                 "verification"
             )
         else:
-            samples = load_queries(inputs.query_clips, inputs.query_arrays, inputs.query_rows)
+            samples = queries_of_part(inputs)
             pairs = {"segments" if settings.whole else "content": load_table(inputs.pairs)}
             matches = verify(Matches(Queries({"content": samples}, partial(footage, name)), corpus, **pairs), settings)
             tests = with_rivals_ahead(matches, samples.of)

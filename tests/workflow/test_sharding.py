@@ -77,6 +77,16 @@ def test_exhibits_are_the_same_bytes(audit, one, other):
     assert [file for file in first if first[file] != second[file]] == []
 
 
+def test_a_corpus_may_have_fewer_shards_than_the_samples(audit, project, run):
+    """A model on several GPUs gets such shards by itself."""
+    folder = project()
+    configure(folder, 1, KEPT, {})
+    run(folder, "--cores", "2", *SMOKE, "--config", "sample_shards=3")
+    assert (folder / "results/smoke/matches/corpus-tiny/2.motion.parquet").is_file()
+    first, second = exhibits(audit("one"), "smoke"), exhibits(folder, "smoke")
+    assert [file for file in first if first[file] != second[file]] == []
+
+
 def test_the_audit_that_is_compared_finds_the_copy(audit):
     row = pd.read_csv(audit("one") / "results/smoke/tables/table2_memorization.csv").iloc[0]
     assert (row["n_prompts"], row["n_failed"], row["content_share"]) == (3, 1, pytest.approx(1 / 3, abs=1e-5))

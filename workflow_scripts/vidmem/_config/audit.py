@@ -349,6 +349,7 @@ class Audit:
         """Feature files of one part of a set of queries, and the list of shards of the corpus in which they are looked up.
 
         A search job reads the whole corpus. So a set is cut into no more parts than there are sample shards.
+        A corpus may have fewer shards than that. A spare part gets the first one, marked as `spare`, to learn its columns.
 
         Args:
             clips: name of the set of queries.
@@ -356,8 +357,9 @@ class Audit:
             kind: one of FEATURES.
         """
         shards = self.shards_of(clips, kind)[part :: len(self.sample_shards)]
-        stems, features = [f"{self.root}/data/{clips}/{shard}" for shard in shards], FEATURES[kind]
-        return {
+        stems, features = [f"{self.root}/data/{clips}/{shard}" for shard in shards or ["0"]], FEATURES[kind]
+        spare: dict[str, list[str] | str] = {} if shards else {"spare": clip_table_of(stems[0])}
+        return spare | {
             "query_clips": list(map(clip_table_of, stems)),
             "query_arrays": [f"{stem}.{features}.npy" for stem in stems],
             "query_rows": [

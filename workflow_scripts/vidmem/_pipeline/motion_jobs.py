@@ -11,7 +11,7 @@ from typing import Any
 from .._base.store import load_tables
 from .._calibrate.negatives import narrowed
 from .._datasets.clip_frames import Frames
-from .._extract.clip_features import load_queries
+from .._extract.clip_features import queries_of_part
 from .._metrics.motion_comparison import MotionComparison
 from .._search.references import ReferenceShards
 from .files import listed_corpus
@@ -31,7 +31,7 @@ def moving_corpus(content: str, flows: str, background: str, motion: Mapping[str
 
 def moving_queries(inputs: Any, corpus: Corpus, needs_frames: bool) -> Queries:
     """The queries among the input files of a search by motion: samples, controls, or excerpts of held-out videos."""
-    flows = load_queries(inputs.query_clips, inputs.query_arrays, inputs.query_rows)
+    flows = queries_of_part(inputs)
     if inputs.excerpts:
         return Queries({"motion": narrowed(flows, load_tables(inputs.excerpts))}, corpus.footage)
     by_content = getattr(inputs, "content", None)  # only of a model that is given frames
