@@ -185,6 +185,14 @@ def test_parts_go_when_their_shard_is_written_and_those_of_another_recipe_with_t
     assert not (tmp_path / "parts").exists()
 
 
+@pytest.mark.parametrize("requests", [[], [Request("given", "a ball", 0, first_frame=np.zeros((8, 8, 3), np.uint8))]])
+def test_a_shard_with_other_first_frames_keeps_its_parts(tmp_path, requests):
+    running = part_file(tmp_path, "recipe with the frames of another shard", REQUESTS[0])
+    running.touch()
+    drop_parts(tmp_path, "recipe", requests)
+    assert running.exists()
+
+
 @pytest.mark.parametrize("step", ["iterdir", "rmdir"])
 @pytest.mark.parametrize("other", ["ends", "writes"])
 def test_another_shard_may_end_or_write_while_parts_go(tmp_path, monkeypatch, step, other):

@@ -138,9 +138,11 @@ def _unfinished(requests: list[Request], batch: int, parts: Path, recipe: str) -
 def drop_parts(parts: Path, recipe: str, requests: list[Request]) -> None:
     """Remove the kept samples of requests once their shard is written, and samples that another recipe left behind."""
     mine = {part_file(parts, recipe, request).stem for request in requests}
+    # A recipe names the frames that its shard was given. Another recipe may then be that of a shard which is still running.
+    is_shared = bool(requests) and all(request.first_frame is None for request in requests)
     with suppress(FileNotFoundError):  # the shards share the folder, and each of them may remove it
         for path in parts.iterdir():
-            if path.stem in mine or not path.name.lstrip(".").startswith(_prefix(recipe)):
+            if path.stem in mine or (is_shared and not path.name.lstrip(".").startswith(_prefix(recipe))):
                 path.unlink(missing_ok=True)
     with suppress(OSError):  # it is gone, or has samples of another shard
         parts.rmdir()
