@@ -54,13 +54,30 @@ def network_cost(config: Mapping[str, Any], parameters: int, latent_pixels: int,
         saved = UNET_SAVED * latent_pixels * levels[0]
         return NetworkCost(UNET_OPERATIONS * parameters * latent_pixels, saved, 0, saved / UNET_BLOCKS, swapped, UNET_BLOCKS)
     tokens = latent_pixels / patch_pixels(config)
-    layers = (config.get("num_layers") or 1) + (config.get("num_single_layers") or 0)
-    heads = (config.get("num_attention_heads") or 0) * (config.get("attention_head_dim") or 0)
-    width = heads or math.sqrt(parameters / layers / 12)
+    layers, stated_width = _layers_and_width(config)
+    width = stated_width or math.sqrt(parameters / layers / 12)
     layer = SAVED_PER_LAYER * tokens * width
     operations = 2 * parameters * tokens + 4 * layers * width * tokens**2
     recomputed = 2 * layer  # a layer's values, and their gradients
     return NetworkCost(operations, layers * layer, layers * tokens * width, recomputed, swapped, layers)
+
+
+def usual_parameters(config: Mapping[str, Any]) -> int:
+    """About as many parameters as a transformer of this depth and width has; 0 for a U-Net. Wan 14B has an eighth more.
+
+    >>> usual_parameters({"num_layers": 40, "num_attention_heads": 40, "attention_head_dim": 128})
+    12582912000
+    """
+    if config.get("block_out_channels"):
+        return 0
+    layers, width = _layers_and_width(config)
+    return 12 * layers * width**2
+
+
+def _layers_and_width(config: Mapping[str, Any]) -> tuple[int, int]:
+    """The width is 0 if a transformer's configuration does not state its heads."""
+    layers = (config.get("num_layers") or 1) + (config.get("num_single_layers") or 0)
+    return layers, (config.get("num_attention_heads") or 0) * (config.get("attention_head_dim") or 0)
 
 
 def is_like_flux(config: Mapping[str, Any]) -> bool:

@@ -49,9 +49,18 @@ def find_model(path: str, revision: str | None, cache: Path) -> Path | None:
     return _snapshot("models", path, revision, cache)
 
 
+def latest_snapshot(repository: str, cache: Path) -> Path | None:
+    """The snapshot of a model on the hub that was last downloaded into, whole or not; None if there is none."""
+    return max(_snapshots("models", repository, cache).glob("*"), key=lambda folder: folder.stat().st_mtime_ns, default=None)
+
+
 def _snapshot(kind: str, repository: str, revision: str | None, cache: Path) -> Path | None:
-    folder = cache / f"{kind}--{repository.replace('/', '--')}" / "snapshots" / str(revision)
+    folder = _snapshots(kind, repository, cache) / str(revision)
     return folder if revision and folder.is_dir() else None
+
+
+def _snapshots(kind: str, repository: str, cache: Path) -> Path:
+    return cache / f"{kind}--{repository.replace('/', '--')}" / "snapshots"
 
 
 def earlier_record(record: Path) -> Path:

@@ -10,6 +10,7 @@ from typing import NamedTuple
 from ..._config.audit import Audit
 from ..._config.schema import Config
 from ..._config.sharding import SHARDING, CorpusSize, sharding_of
+from ..loading.machines import machine_of
 from ..sizing.costs import CostModel
 from ..sizing.counting import LISTED_ITEMS, Count, count_corpus
 from ..sizing.measuring import ASSUMED_FRAME_RATE, assumed_frame_size, measure_corpus, measure_samples
@@ -76,7 +77,7 @@ def size_audit(config: Config, has_gpu: bool = False) -> SizedAudit:
             size = measure_samples(config, name, audit.size_of(one.corpus), is_thorough=True)
             amounts[one.name] = size_of_files(audit, one.corpus, size, FEWEST_SAMPLE_KEYFRAMES)
             assumptions += _video_format(config, name, size)
-    return SizedAudit(work, CostModel(audit, amounts=amounts, has_gpu=has_gpu), assumptions, unknown)
+    return SizedAudit(work, CostModel(audit, amounts, has_gpu, card=machine_of("cuda")), assumptions, unknown)
 
 
 def _count_or_assume(audit: Audit, name: str) -> Count:

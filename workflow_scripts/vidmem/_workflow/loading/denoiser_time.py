@@ -5,15 +5,16 @@ from __future__ import annotations
 from collections.abc import Mapping
 from contextlib import suppress
 from pathlib import Path
+from typing import Any
 
 from ..._config.schema import Config
-from ..._models.network_cost import NetworkCost, network_cost
+from ..._models.network_cost import NetworkCost, network_cost, usual_parameters
 from ..._models.saved_configs import component_config, per_latent
-from ..._models.saved_files import BYTES, find_model, hub_cache, parameter_counts, with_commits
+from ..._models.saved_files import BYTES, find_model, hub_cache, latest_snapshot, parameter_counts
 from ...errors import VidmemError
-from .choice import DENOISERS
-from .generation import frames_of
-from .machines import GPU_SPEED
+from .choice import DENOISERS, Loading
+from .generation import Generation, frames_of, is_placed_by_others
+from .machines import Machine
 
 TRANSFER_SPEED = 10e9
 """Bytes per second at which offloaded weights are assumed to move to or from a GPU: a third of the peak of PCIe 4."""
@@ -30,13 +31,29 @@ def denoiser_cost(model: Config, folder: Path, counts: Mapping[str, float]) -> t
     return name, network_cost(config, int(counts[name]), latents)
 
 
-def counted_pass_s(model: Config, record: str) -> float:
-    """Seconds of a pass at the assumed speed of a GPU; 0 if the weights are not here. `record` is that of the fetch stage."""
+def counted_pass_s(model: Config, stated: Mapping[str, Any], card: Machine) -> float:
+    """Seconds of a pass at the assumed speed of a GPU; 0 if the model's JSON files are not here, or do not tell its size.
+
+    Args:
+        model: its keys, with the commit that was fetched, if any.
+        stated: the fields of Loading that a job does not choose. It chooses the others for the `card`.
+    """
+    model = model | {"frames": frames_of(model)}
     with suppress(VidmemError, OSError):  # the preflight says which file is damaged
-        folder = find_model(model["path"], with_commits(model, record)["revision"], hub_cache())
-        counts = parameter_counts(folder, model["variant"]) if folder else {}
-        if folder and (found := denoiser_cost(model | {"frames": frames_of(model)}, folder, counts)):
+        folder = find_model(model["path"], model["revision"], hub_cache()) or latest_snapshot(model["path"], hub_cache())
+        counts = _likely_counts(folder, model["variant"]) if folder else {}
+        if folder and (found := denoiser_cost(model, folder, counts)):
             name, network = found
-            moved_bytes = counts[name] * BYTES[model["dtype"]] if model.get("offload") == "sequential" else 0
-            return network.operations / GPU_SPEED[model["dtype"]] + moved_bytes / TRANSFER_SPEED
+            is_chosen = "offload" not in stated and not is_placed_by_others(model, folder)
+            loading = Generation(model, folder, counts, card).choose(stated) if is_chosen else Loading(**stated)
+            moved_bytes = counts[name] * BYTES[loading.dtype] if loading.offload == "sequential" else 0
+            return network.operations / card.speed(loading.dtype) + moved_bytes / TRANSFER_SPEED
     return 0.0
+
+
+def _likely_counts(folder: Path, variant: str | None) -> dict[str, int]:
+    """The parameters of each component. A first run is planned before the weights arrive, so a denoiser's are then guessed."""
+    counts = {name: count for name in DENOISERS if (count := usual_parameters(component_config(folder / name)))}
+    with suppress(VidmemError, OSError):
+        counts |= parameter_counts(folder, variant)
+    return counts

@@ -138,9 +138,9 @@ def settle_config(config: Config, invocation: Invocation, home: Path) -> StartNo
         notes.folder_keys = read_object(notes.file("folders"))
     sides.add_keys(completed, notes.folder_keys)
     find_conversions(completed, [origin.content for origin in given], conversion_of)
+    completed[FITTED] = models_to_fit(config)
     available = gpus_of_run(completed, invocation) if is_main else NO_GPUS
     shard_audit(completed, config, notes.gpus, is_job=not is_main, available=available, is_minimum=is_minimum)
-    completed[FITTED] = models_to_fit(config)
     completed |= json.loads(os.environ.get(MINIATURE) or "{}")
 
     config.clear()

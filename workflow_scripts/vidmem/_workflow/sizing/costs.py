@@ -7,12 +7,16 @@ from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping
 from functools import cache
 from itertools import combinations_with_replacement
+from pathlib import Path
 from types import MappingProxyType
 from typing import NamedTuple
 
 from ..._config.audit import Audit
 from ..._config.first_pass import stored_estimator, stored_preset
+from ..._models.saved_files import with_commits
+from ..loading.choice import configured_loading
 from ..loading.denoiser_time import counted_pass_s
+from ..loading.machines import UNSEEN_GPU, Machine
 from .gpus import gpu_uses
 from .quantities import DIMENSION, Quantities, SetSize
 from .table import cost_table, costs_of
@@ -59,6 +63,7 @@ class CostModel:
         amounts: see Quantities.
         has_gpu: whether jobs that ask for a GPU get one. With `device: cpu` none does.
         own_environments: see why_on_cpu.
+        card: the GPU for which jobs choose their offload. A time limit must hold on a small one.
 
     Attributes:
         gpu_rates: the throughput of a GPU that is assumed.
@@ -70,11 +75,13 @@ class CostModel:
         amounts: Mapping[str, SetSize] = MappingProxyType({}),
         has_gpu: bool = True,
         own_environments: bool = False,
+        card: Machine = UNSEEN_GPU,
     ) -> None:
         self.audit = audit
         self.gpu_rates: dict[str, float] = cost_table()["gpu"] | audit.config["estimate"].get("gpu", {})
         self._quantities = Quantities(audit, amounts)
         self._gpu_uses = gpu_uses(audit, own_environments)
+        self._card = card
         self._counted_s = cache(self._count_pass)
         self._has_gpu = has_gpu and audit.config["device"] != "cpu"
 
@@ -232,12 +239,19 @@ class CostModel:
         assumed = cost_table()["denoiser_s_per_megapixel"] * keys["frames"] * math.prod(keys["size"]) / 1e6
         if max(keys["size"]) <= LARGEST_PIXEL_MODEL:
             assumed *= PIXEL_MODEL_FACTOR
-        return self.audit.config["estimate"]["seconds"].get(model, max(assumed, self._counted_s(model)))
+        counted = self._counted_s(model, self.record_of(model).exists())
+        return self.audit.config["estimate"]["seconds"].get(model, max(assumed, counted))
 
-    def _count_pass(self, model: str) -> float:
+    def record_of(self, model: str) -> Path:
+        """The file that is written once a model has been fetched."""
+        return Path(self.audit.root, "models", f"{model}.json")
+
+    def _count_pass(self, model: str, is_fetched: bool) -> float:
+        """`is_fetched` only tells the cache that the files may have arrived."""
         if model not in self.audit.loaded:
             return 0
-        return counted_pass_s(self.audit.model(model), f"{self.audit.root}/models/{model}.json")
+        keys = with_commits(self.audit.model(model), self.record_of(model))
+        return counted_pass_s(keys, configured_loading(self.audit.config, model), self._card)
 
 
 def _product(factors: Collection[str], quantities: Mapping[str, float]) -> float:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Mapping
 from functools import cache
-from pathlib import Path
 from types import MappingProxyType
 from typing import Any, NamedTuple
 
@@ -28,6 +27,8 @@ GPU_KEYS = {"slurm_gpu_partition": "slurm_partition", "slurm_gpu_model": "gpu_mo
 """Key of `default-resources` in a profile -> the resource that it gives to every rule that holds a GPU."""
 _SUBJECTS = ("set", "corpus", "model", "mitigation", "inversion", "kind")
 _Subject = tuple[tuple[str, str], ...]
+_Fetched = tuple[tuple[str, bool], ...]
+"""The models that a job loads, and whether each has been fetched. It is a key of the caches, as files tell more than keys."""
 
 
 class Request(NamedTuple):
@@ -54,18 +55,18 @@ class Requests:
 
     def of_job(self, rule: str, wildcards: Wildcards, threads: int | None = None, attempt: int = 1) -> Request:
         """The request of a job with some threads; by default with those that the rule gives it."""
-        first = self._first(rule, _subject(wildcards), threads)
+        first = self._first(rule, _subject(wildcards), threads, self._fetched(rule, wildcards))
         runtime = max(first.runtime, min(first.runtime * attempt, DAY_MINUTES))
         return Request(first.threads, first.mem_mb * attempt + self.weights_mb(rule, wildcards), runtime)
 
     def threads(self, rule: str, wildcards: Wildcards) -> int:
         """The threads that a rule gives to a job."""
-        return self._first(rule, _subject(wildcards), None).threads
+        return self._first(rule, _subject(wildcards), None, ()).threads
 
     def resources(self, rule: str) -> dict[str, int | str | Callable[..., int]]:
         """The section `resources` of a rule."""
 
-        # With the argument `input`, Snakemake asks again once the model has been fetched.
+        # Snakemake asks again before a job starts, when its model has been fetched. With `input`, a plan skips this call.
         def mem_mb(wildcards: Wildcards, input: object, threads: int, attempt: int) -> int:
             return self.of_job(rule, wildcards, threads, attempt).mem_mb
 
@@ -82,23 +83,22 @@ class Requests:
 
     def weights_mb(self, rule: str, wildcards: Wildcards) -> int:
         """The host memory that the weights of a job's diffusion model pass through; those of the largest if it loads all."""
+        return max((self._weights(*model) for model in self._fetched(rule, wildcards)), default=0)
+
+    def _fetched(self, rule: str, wildcards: Wildcards) -> _Fetched:
         row = costs_of(rule)
         if "model" not in row.gpu:
-            return 0
+            return ()
         audit = self.model.audit
         names = [wildcards[row.wildcard]] if row.wildcard else list(audit.loaded)
         if row.wildcard == "mitigation":
             names = [audit.mitigations[name]["model"] for name in names]
-        return max((self._weights(name, self._record(name).exists()) for name in names if name in audit.loaded), default=0)
-
-    def _record(self, model: str) -> Path:
-        return Path(self.model.audit.root, "models", f"{model}.json")
+        return tuple((name, self.model.record_of(name).exists()) for name in names if name in audit.loaded)
 
     def _weights_of(self, model: str, is_fetched: bool) -> int:
-        """`is_fetched` only tells the cache that the files may have arrived."""
-        return weights_mb(with_commits(self.model.audit.loaded[model], self._record(model)))
+        return weights_mb(with_commits(self.model.audit.loaded[model], self.model.record_of(model)))
 
-    def _first_request(self, rule: str, subject: _Subject, threads: int | None) -> Request:
+    def _first_request(self, rule: str, subject: _Subject, threads: int | None, fetched: _Fetched) -> Request:
         """The request of a first attempt, without weights."""
         wildcards = dict(subject)
         row = costs_of(rule)
