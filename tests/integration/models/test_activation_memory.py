@@ -6,7 +6,7 @@ import json
 import diffusers
 import pytest
 
-from vidmem._models.activation_memory import DECODERS, can_tile, decoding_bytes, denoising_bytes
+from vidmem._models.activation_memory import DECODERS, decoding_bytes, denoising_bytes
 
 SAMPLE = (480, 832), 17
 
@@ -18,7 +18,6 @@ def save(folder, part, config):
 
 def test_a_folder_without_files_needs_nothing(tmp_path):
     assert denoising_bytes(tmp_path, *SAMPLE, "float32") == decoding_bytes(tmp_path, *SAMPLE, "float32", True) == 0
-    assert not can_tile(tmp_path)
 
 
 @pytest.mark.parametrize(("part", "words"), [("transformer", ("Transformer", "UNet")), ("vae", ("Autoencoder", "VQ"))])

@@ -12,7 +12,7 @@ from real_sizes.hollow_gpu import HollowGpu, with_hollow_weights
 from real_sizes.jobs import rehearse_generation, rehearse_inversion
 from real_sizes.pipelines import save_configurations
 from real_sizes.shipped import descriptor_jobs, entries, usable_bytes
-from vidmem._models.activation_memory import can_tile, decoding_bytes, denoising_bytes
+from vidmem._models.activation_memory import decoding_bytes, denoising_bytes
 from vidmem._search.exact_gpu import QUERY_ROWS, ROWS
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(sys.platform != "linux", reason="hollow tensors need Linux's mmap")]
@@ -63,7 +63,6 @@ def test_the_formulas_bound_the_activations_of_one_sample(name, tiled, tmp_path)
     decoding = gpu.activation_bytes["vae"]
     assert denoising <= denoising_bytes(tmp_path, model["size"], frames, dtype) <= MOST_EXCESS * denoising
     assert decoding <= decoding_bytes(tmp_path, model["size"], frames, dtype, tiled) <= MOST_EXCESS * decoding
-    assert can_tile(tmp_path) == has_autoencoder
 
 
 def test_the_rehearsal_finds_too_large_a_batch():

@@ -14,6 +14,7 @@ import small_data
 from vidmem._api.inversion import call
 from vidmem._api.inversion.options import Options
 from vidmem._base.machine.devices import Device, try_lock
+from vidmem._base.store import save_json
 from vidmem._cli.arguments import parse
 from vidmem._config.audit import Audit
 from vidmem._config.sharding import FITTED, models_to_fit
@@ -22,12 +23,14 @@ from vidmem._workflow.estimate import fitted_models
 from vidmem._workflow.loading import denoiser_time
 from vidmem._workflow.loading.choice import Loading
 from vidmem._workflow.loading.generation import Generation
-from vidmem._workflow.loading.machines import H100
+from vidmem._workflow.loading.machines import H100, machine_of
 from vidmem._workflow.setup import model_loading
 from vidmem._workflow.setup.folder_audit import completed_config, write_audit
 from vidmem._workflow.setup.folder_options import OF_MODEL, PROMPTING
 from vidmem._workflow.setup.user_edits import WRITTEN, edits_of
 from vidmem._workflow.sizing.costs import CostModel
+from vidmem._workflow.sizing.quantities import SetSize
+from vidmem._workflow.sizing.requests import Requests
 from vidmem.errors import VidmemError
 from wan_sizes import save_configurations
 
@@ -163,14 +166,79 @@ def test_an_image_has_one_frame_whatever_its_key_says(counts):
     assert len({Generation(model, Path("wan"), counts, H100).peak(Loading()) for model in models}) == 1
 
 
+def costs_with(keys, **options):
+    audit()
+    stated = yaml.safe_load(FILE.read_text())
+    stated["models"]["wan"] |= {"path": "wan"} | keys
+    return CostModel(Audit(completed_config(stated) | {FITTED: models_to_fit(stated)}), **options)
+
+
 def test_a_large_model_in_float32_is_planned_with_more_time(monkeypatch, counts):
     monkeypatch.setattr(denoiser_time, "parameter_counts", lambda *_: counts)
-    audit()
-    seconds = {}
-    for dtype in ("float32", "bfloat16"):
-        edit({"path": "wan", "dtype": dtype})
-        seconds[dtype] = CostModel(Audit(completed_config(yaml.safe_load(FILE.read_text())))).evaluation_s("wan")
+    seconds = {dtype: costs_with({"dtype": dtype}).evaluation_s("wan") for dtype in ("float32", "bfloat16")}
     assert seconds["float32"] > 2 * seconds["bfloat16"]
+
+
+def test_a_model_of_the_hub_is_planned_by_its_size_before_its_weights_arrive(monkeypatch):
+    folder = save_configurations(Path("hub/models--some--wan/snapshots/abc"), "14B")
+    monkeypatch.setattr(denoiser_time, "hub_cache", lambda: Path("hub"))
+    guessed = costs_with({"path": "some/wan"}).evaluation_s("wan")
+    monkeypatch.setattr(denoiser_time, "parameter_counts", lambda *_: count_parameters(folder))
+    assert guessed == pytest.approx(costs_with({"path": "some/wan"}).evaluation_s("wan"), rel=0.15)
+    assert guessed > 10 * costs_with({"path": "another/wan"}).evaluation_s("wan")
+
+
+def test_a_job_asks_for_the_time_of_the_model_that_was_fetched_meanwhile(monkeypatch):
+    monkeypatch.setattr(denoiser_time, "hub_cache", lambda: Path("hub"))
+    costs = costs_with({"path": "some/wan"}, amounts={"generated-wan": SetSize(20, 0, 0, 0)})
+    requests = Requests(costs)
+    planned = requests.of_job("generate_clips", {"model": "wan"}).runtime
+    save_configurations(Path("hub/models--some--wan/snapshots/abc"), "14B")
+    save_json(costs.record_of("wan"), {"path": "some/wan", "revision": "abc"})
+    assert requests.of_job("generate_clips", {"model": "wan"}).runtime > planned
+
+
+def test_a_slow_offload_that_a_job_will_choose_is_planned(monkeypatch):
+    monkeypatch.setattr(denoiser_time, "parameter_counts", lambda *_: {"transformer": 14 * 10**9})
+    image = {"dtype": "bfloat16", "frames": 1}
+    chosen = costs_with(image).evaluation_s("wan")
+    assert chosen == costs_with(image | {"offload": "sequential"}).evaluation_s("wan")
+    assert chosen > 5 * costs_with(image, card=H100).evaluation_s("wan")
+
+
+def test_numbers_after_config_are_read_as_the_workflow_reads_them():
+    write_audit(["--training", "clips", "--model", "wan", "--config", "models={wan: {label: 2024, guidance: 1e0}}"])
+    with pytest.raises(VidmemError, match="guidance"):
+        write_audit(["--training", "clips", "--model", "wan", "--config", "models={wan: {guidance: high}}"])
+
+
+def test_a_release_that_took_its_number_format_from_config_keeps_its_samples():
+    before = audit()
+    FILE.with_name(WRITTEN).unlink()
+    (parts := FILE.parent / "data/generated-wan/parts").mkdir(parents=True)
+    (parts / "one.npy").touch()
+    cards(22)
+    assert audit("""--config models={"wan":{"dtype":"bfloat16","offload":"none"}}""") == before
+
+
+def test_stated_values_that_need_a_larger_card_get_no_tiles_on_a_cluster(capsys):
+    assert audit("--workflow-profile profiles/slurm --dtype float32 --offload none")["vae"] == {}
+    assert "of its 80.0 GB" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize("options", ["--sdm conda", "--use-conda", "--profile own"])
+def test_the_torch_of_the_command_hides_no_gpu_from_jobs_with_their_own(options, monkeypatch):
+    Path("own").mkdir()
+    Path("own/config.yaml").write_text("software-deployment-method:\n  - conda\n")
+    monkeypatch.setattr(model_loading, "hide_unusable_or_full", lambda: pytest.fail("the GPUs were tested"))
+    assert audit(options)["dtype"] == "float32"
+
+
+def test_an_old_card_is_told_of_overflow_and_gains_no_speed_from_bfloat16(capsys):
+    cards(16, capability=7.5)
+    audit()
+    assert "overflow in float16" in capsys.readouterr().err
+    assert machine_of("cuda").speed("bfloat16") == machine_of("cuda").speed("float32")
 
 
 def test_what_cannot_be_kept_is_named(capsys):

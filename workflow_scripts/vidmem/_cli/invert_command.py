@@ -64,7 +64,7 @@ def run_invert_command(given: argparse.Namespace) -> int:
     require("vidmem invert")
     if given.device != "cpu" and not given.estimate and not split_name(given.model):  # a function may use several GPUs
         claim_gpu()
-    from .._api.inversion.call import prepare, run
+    from .._api.inversion.call import prepare, run, with_stored_dtype
     from .._api.inversion.result import save_result
     from .._base.machine.faults import naming_machine_faults
     from .._workflow.setup.folder_audit import name_of
@@ -83,9 +83,9 @@ def run_invert_command(given: argparse.Namespace) -> int:
     )
     with tempfile.TemporaryDirectory(prefix="vidmem-", ignore_cleanup_errors=True) as scratch, naming_machine_faults():
         prepared = prepare(given.items, given.model, given.held_out, options, Path(scratch))
-        if given.estimate:
-            return _print_estimate(prepared, given)
         folder = Path("results", name_of(given.name or f"invmm-{prepared.label}-{Path(given.items).resolve().stem}"))
+        if given.estimate:
+            return _print_estimate(with_stored_dtype(prepared, folder), given)
         try:
             result = save_result(run(prepared, folder), folder)
         except KeyboardInterrupt:

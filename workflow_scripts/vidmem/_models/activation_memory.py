@@ -94,7 +94,7 @@ def decoding_bytes(folder: Path, size: Sequence[int], frames: int, dtype: str, t
 
     Args:
         size, frames, dtype: as in denoising_bytes. Some autoencoders decode in float32 all the same.
-        tiled: whether tiling is asked for. It changes nothing unless `can_tile`.
+        tiled: whether tiling is asked for. It counts only for DECODERS, as other autoencoders refuse or ignore it.
     """
     config = component_config(folder / "vae") or component_config(folder / "vqvae")
     if not config:
@@ -110,11 +110,6 @@ def decoding_bytes(folder: Path, size: Sequence[int], frames: int, dtype: str, t
     is_upcast = dtype == "float16" and pipeline.startswith(UPCASTING) and config.get("force_upcast", True)
     in_float32 = is_upcast or _class_name(config) == "AutoencoderKLWan"
     return round(values * _value_bytes("float32" if in_float32 else dtype))
-
-
-def can_tile(folder: Path) -> bool:
-    """Whether the autoencoder is known to decode in tiles. Others have `enable_tiling` too, but refuse or ignore it."""
-    return _class_name(component_config(folder / "vae")) in DECODERS
 
 
 def _channels_per_pixel(config: Mapping[str, Any]) -> float:

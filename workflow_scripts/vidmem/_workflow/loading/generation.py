@@ -7,7 +7,6 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ..._base.machine.gpu_driver import has_bfloat16
 from ..._base.machine.number_formats import FLOAT32_ALONE
 from ..._config.schema import Config
 from ..._models.activation_memory import decoding_bytes, denoising_bytes
@@ -15,7 +14,7 @@ from ..._models.saved_configs import component_config
 from ..._models.saved_files import BYTES
 from ..._models.signatures import FRAMES, call_of
 from .choice import DENOISERS, Loading, choose_loading, is_slow_in_float32, loading_line
-from .machines import UNSEEN_GPU, Machine
+from .machines import Machine
 
 PLACED_BY_OTHERS = "It is quantized or has a device map, so its memory is not known."
 
@@ -80,8 +79,9 @@ class Generation:
             advice = "This offload is slow; a larger GPU or quantization avoids it. "
         if loading.dtype == "float32" and is_slow_in_float32(self.counts, self.machine):
             advice += f"Expect several times the speed with {dtype_option} {self._half_precision()}, which gives other samples."
+        elif loading.dtype == "float16" and not self.machine.has_bfloat16 and "transformer" in self.counts:
+            advice += f"Some transformers overflow in float16; if samples fail, {dtype_option} bfloat16 is slow here, but safe."
         return loading_line(name, loading, self.machine, needed, advice)
 
     def _half_precision(self) -> str:
-        is_old_gpu = self.machine.device == "cuda" and self.machine != UNSEEN_GPU and not has_bfloat16()
-        return "float16" if is_old_gpu else "bfloat16"
+        return "bfloat16" if self.machine.has_bfloat16 else "float16"

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 import psutil
 
-from ..._base.machine.gpu_driver import gpu_memory
+from ..._base.machine.gpu_driver import gpu_memory, has_bfloat16
 
 CORE_SPEED = 40e9
 """Floating-point operations per second that one core of a CPU is assumed to sustain in a network."""
@@ -25,15 +25,19 @@ class Machine:
         device: 'cpu' or 'cuda'.
         memory: bytes of that device.
         name: the device in words.
+        has_bfloat16: False for a GPU that only emulates that format, at the speed of float32.
     """
 
     device: str
     memory: int
     name: str
+    has_bfloat16: bool = True
 
     def speed(self, dtype: str) -> float:
         """Assumed floating-point operations per second."""
-        return GPU_SPEED[dtype] if self.device == "cuda" else CORE_SPEED * (os.cpu_count() or 1)
+        if self.device != "cuda":
+            return CORE_SPEED * (os.cpu_count() or 1)
+        return GPU_SPEED["float32" if dtype == "bfloat16" and not self.has_bfloat16 else dtype]
 
     def holds(self, needed: float) -> bool:
         """Whether so many bytes fit."""
@@ -52,7 +56,7 @@ def machine_of(device: str, assumed: Machine = H100) -> Machine:
         return Machine("cpu", psutil.virtual_memory().total, "this CPU")
     gpus = gpu_memory()
     name = "this GPU" if len(set(gpus)) == 1 else "the smallest GPU in CUDA_VISIBLE_DEVICES"
-    return Machine("cuda", min(gpus), name) if gpus else assumed
+    return Machine("cuda", min(gpus), name, has_bfloat16()) if gpus else assumed
 
 
 def machine_of_run(device: str, may_use_gpus: bool, on_cluster: bool) -> Machine:

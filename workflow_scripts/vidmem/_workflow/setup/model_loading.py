@@ -8,23 +8,26 @@ from argparse import Namespace
 from collections.abc import Sequence
 from contextlib import suppress
 from copy import deepcopy
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 import yaml
 
+from ..._base.code_location import workflow_folder
 from ..._base.machine.devices import hide_unusable_or_full
 from ..._base.machine.gpu_driver import visible_gpus
 from ..._compat.settings import section
-from ..._config.executor import submits_jobs
+from ..._config.executor import deploys_software, submits_jobs
 from ..._config.first_look import is_of_folders
-from ..._config.schema import Config
+from ..._config.schema import Config, load_schema
 from ..._config.strict_yaml import read_strictly
+from ..._config.typed_settings import type_settings
 from ..._models.built_sizes import count_parameters
 from ...errors import VidmemError
 from ..loading.choice import Loading, loading_line, stated_loading
 from ..loading.generation import PLACED_BY_OTHERS, Generation, is_placed_by_others
-from ..loading.machines import UNSEEN_GPU, Machine, machine_of_run
+from ..loading.machines import H100, UNSEEN_GPU, Machine, machine_of_run
 from ..sizing.stored import keep_loading, read_record, record_file
 from .saved_model import settings_of_model
 from .user_edits import Key, check_written, flat_values, set_values
@@ -57,7 +60,11 @@ def loading_keys(given: Namespace, others: Sequence[str], name: str, settings: C
     if not former and not given.steps and given.guidance is None and entry.keys() >= {"steps", "guidance"}:
         sampling = f"{entry['steps']} steps at a guidance scale of {entry['guidance']:g}"
         print(f"A sample takes {sampling}. For a Turbo or LCM model, state --steps and --guidance.", file=sys.stderr)
-    loading, batch = _fit(name, entry, settings_of_model(given.model), former, machine)
+    # A release recorded its samples' keys only in its own file, without those after --config.
+    kept = _kept_loading(settings["models"][name], former) | _kept_loading(entry, former) if former else {}
+    loading, batch = _fit(name, entry, settings_of_model(given.model), kept, machine)
+    if "tiling" in kept:  # the last bits of a sample depend on its batch, so a run that goes on keeps that, too
+        batch = former.get("batch", USUAL_BATCH)
     chosen = _as_keys(loading, batch).items() - _as_keys(Loading(), USUAL_BATCH).items()
     return {("models", name, *key): value for key, value in sorted(chosen) if key not in flat_values(entry)}
 
@@ -69,10 +76,7 @@ def _as_keys(loading: Loading, batch: int) -> dict[Key, Any]:
 def _with_overrides(settings: Config, files: Sequence[str], others: Sequence[str]) -> Config:
     """A checked copy of some settings, with what further files and --config say of their models and their device."""
     overrides = [read_strictly(file) or {} for file in files if os.path.isfile(file) and not is_of_folders(file)]
-    for word in others:
-        key, _, value = word.removeprefix("--config=").partition("=")
-        with suppress(yaml.YAMLError):  # Snakemake reports it
-            overrides += [{key: yaml.safe_load(value)}] if value else []
+    overrides.append(_after_config(others))
     config = deepcopy(settings)
     wanted = [("device",), *(("models", name) for name in settings["models"])]
     for override in overrides:
@@ -81,10 +85,23 @@ def _with_overrides(settings: Config, files: Sequence[str], others: Sequence[str
     return config
 
 
+def _after_config(others: Sequence[str]) -> Config:
+    """The values of `models` and `device` after --config, read as Snakemake and then the workflow read them."""
+    values: Config = {}
+    for word in others:
+        key, _, text = word.removeprefix("--config=").partition("=")
+        if text and key in ("models", "device"):
+            with suppress(yaml.YAMLError):  # Snakemake reports it
+                values[key] = yaml.load(text, yaml.BaseLoader)  # noqa: S506 (it builds only texts, lists and mappings)
+    type_settings(values, deepcopy(values), load_schema(workflow_folder() / "rules/schemas/config.schema.yaml"))
+    return values
+
+
 def _machine_of(device: str, others: Sequence[str]) -> Machine:
     may_use_gpus = device != "cpu" and {"gpu=0", "--resources=gpu=0"}.isdisjoint(others)
     on_cluster = submits_jobs(others)
-    if may_use_gpus and not on_cluster and visible_gpus() and (fault := hide_unusable_or_full()):
+    has_own_torch = not on_cluster and not deploys_software(others)
+    if may_use_gpus and has_own_torch and visible_gpus() and (fault := hide_unusable_or_full()):
         print(f"A GPU is left out, because {fault}", file=sys.stderr)
     return machine_of_run(device, may_use_gpus, on_cluster)
 
@@ -98,20 +115,21 @@ def _keys_of_samples(stored: Config, name: str) -> Config:
     return read_record(stored)["generated"][name]
 
 
-def _fit(name: str, entry: Config, folder: Path, former: Config, machine: Machine) -> tuple[Loading, int]:
-    """Choose the loading and the batch, and print the line."""
-    kept = _kept_loading(entry, former) if former else {}
+def _fit(name: str, entry: Config, folder: Path, kept: Config, machine: Machine) -> tuple[Loading, int]:
+    """Choose the loading and the batch, and print the line. `kept` has the fields of Loading that samples depend on."""
     stated = kept | stated_loading(entry)
     if is_placed_by_others(entry, folder):
         print(loading_line(name, Loading(**stated), machine, advice=PLACED_BY_OTHERS), file=sys.stderr)
         return Loading(**stated), USUAL_BATCH
     generation = Generation(entry, folder, count_parameters(folder), machine)
     loading = generation.choose(stated)
+    if machine == UNSEEN_GPU and not machine.holds(generation.peak(loading)):  # then the cluster must have larger cards
+        generation = replace(generation, machine=replace(machine, memory=H100.memory))
+        loading = generation.choose(stated)
     print(generation.line(name, loading, "--dtype"), file=sys.stderr)
     if machine == UNSEEN_GPU:  # each job chooses the offload for the GPU that it gets
         loading = loading._replace(offload="none")
-    # The last bits of a sample depend on its batch, so a run that goes on keeps that, too.
-    return loading, former.get("batch", USUAL_BATCH) if "tiling" in kept else generation.largest_batch(loading, USUAL_BATCH)
+    return loading, generation.largest_batch(loading, USUAL_BATCH)
 
 
 def _kept_loading(entry: Config, stored: Config) -> dict[str, Any]:
