@@ -1,9 +1,10 @@
 """Play the job graph of an audit through on pretended GPUs, with the times of `vidmem estimate`. No job is run.
 
-    python benchmarks/gpu_schedule.py [--gpus 4] [--cores 32] CONFIGURATION
+    python benchmarks/gpu_schedule.py [--gpus 4] [--cores 32] [--cpu-time 1] CONFIGURATION
 
 Snakemake's dry run gives the jobs, with their threads, GPUs and priorities. They start as its greedy scheduler starts them.
 A job takes its GPU time plus its CPU time divided by its threads. Prompts fall into shards at random, as by their hashes.
+CPU times are those of the cost model times --cpu-time, so that the figures are the same on every machine.
 Prints the elapsed time against that of GPUs which never wait, and the chain of jobs that ends last.
 """
 
@@ -22,6 +23,7 @@ from collections import Counter
 from dataclasses import dataclass, field
 from itertools import groupby
 from pathlib import Path
+from unittest.mock import patch
 
 ROOT = Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(ROOT / "workflow_scripts"))
@@ -147,9 +149,11 @@ def main() -> None:
     parser.add_argument("configuration", type=Path)
     parser.add_argument("--gpus", type=int, default=4)
     parser.add_argument("--cores", type=int, default=32)
+    parser.add_argument("--cpu-time", type=float, default=1, help="0.5 for cores that are twice as fast")
     given = parser.parse_args()
     jobs, config = plan(given.configuration, given.gpus, given.cores)
-    prompts = price(jobs, config)
+    with patch("vidmem._workflow.estimate.cost.machine_factor", return_value=given.cpu_time):
+        prompts = price(jobs, config)
     ideal_s = sum(job.gpu_s for job in jobs) / given.gpus
     ends = sorted((play(jobs, prompts, given.gpus, given.cores, seed).end_s, seed) for seed in range(DRAWS))
     median_s, seed = ends[DRAWS // 2]
