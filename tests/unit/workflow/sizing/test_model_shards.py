@@ -8,6 +8,7 @@ from sized_audits import films, paper_audit, sized
 from vidmem._config.executor import submits_jobs
 from vidmem._workflow.sizing.costs import CostModel
 from vidmem._workflow.sizing.gpus import NO_GPUS, Gpus
+from vidmem._workflow.sizing.model_shards import idle_gpu_notices
 from vidmem._workflow.sizing.requests import DAY_MINUTES, Requests
 from vidmem._workflow.sizing.sharding import keep_sharding
 
@@ -51,6 +52,14 @@ def test_an_inversion_has_work_for_every_gpu():
 @pytest.mark.parametrize("key", ["shards", "sample_shards"])
 def test_a_stated_number_wins(key):
     assert len(sized(generating(36, **{key: 3}), available=Gpus(4)).sample_shards) == 3
+
+
+@pytest.mark.parametrize(
+    ("hours", "keys", "is_told"), [(36, {"shards": 2}, True), (36, {}, False), (0.01, {"shards": 2}, False)]
+)
+def test_shards_that_leave_gpus_idle_are_named(hours, keys, is_told):
+    notices = idle_gpu_notices(sized(generating(hours, **keys), available=Gpus(4)), Gpus(4))
+    assert [("2 of 4 GPUs" in line, "sample_shards: 16" in line) for line in notices] == [(True, True)] * is_told
 
 
 @pytest.mark.parametrize("keys", [{}, {"shards": 1}], ids=["configuration", "command"])

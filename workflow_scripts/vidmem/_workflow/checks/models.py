@@ -14,6 +14,8 @@ from ..._models.saved_files import find_model, hub_cache, with_commits
 from ...errors import VidmemError
 from ..run.configuration import tell
 from ..run.context import Run
+from ..run.job_sizes import gpus_of_run
+from ..sizing.model_shards import idle_gpu_notices
 from ..snakemake_internals.plan import Job
 from .unmet import Errors, errors_of
 
@@ -27,7 +29,7 @@ def models_of(config: Config, job: Job) -> list[str]:
 
 
 def show_loading(run: Run) -> None:
-    """Say how the models of the due jobs will be loaded, or in a dry run all models, unless the command has said it."""
+    """Say how the models of the due jobs will be loaded, or in a dry run all models, and whether they leave GPUs idle."""
     if run.invocation.executor == "dryrun":
         names = set(run.audit.loaded)
     else:
@@ -39,6 +41,8 @@ def show_loading(run: Run) -> None:
 
         machine = machine_of_run(run.config["device"], run.invocation.gpu_limit != 0, run.invocation.is_for_cluster)
         tell(loading_lines(run.config, sorted(names), machine))
+    if names:
+        tell(idle_gpu_notices(run.audit, gpus_of_run(run.config, run.invocation)))
 
 
 def missing_model(audit: Audit, job: Job, made: Collection[str]) -> Errors:

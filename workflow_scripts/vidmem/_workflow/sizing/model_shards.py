@@ -27,6 +27,15 @@ def shards_for_models(audit: Audit, gpus: Gpus) -> int:
     return max((shards_for(seconds, items, gpus) for seconds, items in _predicted_work(audit)), default=0)
 
 
+def idle_gpu_notices(audit: Audit, gpus: Gpus) -> list[str]:
+    """A line if the stated or stored shards leave GPUs idle for which the models have enough work."""
+    jobs = len(audit.sample_shards) * len([*audit.prompted, *audit.inversions])
+    if jobs >= gpus.number or (wanted := shards_for_models(audit, gpus)) <= jobs:
+        return []
+    reason = f"Models run on only {jobs} of {gpus.number} GPUs, because the shards of this run are stated or stored."
+    return [f"{reason} The key sample_shards: {wanted} would use more, but generates stored samples again."]
+
+
 def shards_for(seconds: float, items: float, gpus: Gpus) -> int:
     """The shards for some seconds of a GPU, spent on so many prompts or inverted items. None of these is divided.
 
