@@ -54,5 +54,6 @@ rule estimate:
         config=config,
         destination=f"{audit.root}/estimate.json",
         of_folders=any(map(is_of_folders, invocation.configfiles())),
+        on_cluster=invocation.is_for_cluster and invocation.gpu_limit != 0,
     script:
         "../workflow_scripts/estimate.py"

@@ -5,7 +5,7 @@ additionalProperties: false
 default: {}
 properties:
   device:
-    description: Device to estimate for. auto uses the configured device, or CUDA if this machine has a GPU.
+    description: Device to estimate for. auto uses the configured device, or CUDA on a cluster and on a machine with a GPU.
     enum: [auto, cpu, cuda]
     default: auto
   clips:

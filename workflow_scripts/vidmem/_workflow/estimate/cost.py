@@ -88,7 +88,12 @@ class Estimate:
 
 
 def estimate_audit(
-    config: Config, jobs: Mapping[str, int], to_do: Mapping[str, int], results: Path, with_downloads: bool = True
+    config: Config,
+    jobs: Mapping[str, int],
+    to_do: Mapping[str, int],
+    results: Path,
+    with_downloads: bool = True,
+    on_cluster: bool = False,
 ) -> Estimate:
     """Estimate an audit.
 
@@ -97,8 +102,9 @@ def estimate_audit(
         jobs: numbers of jobs by rule in the whole audit; to_do: how many of them are not done yet.
         results: folder of all runs, where earlier runs left measured times.
         with_downloads: whether to list the downloads, for which the weights are hashed.
+        on_cluster: whether jobs get their GPUs from a cluster, so that this machine needs none.
     """
-    device = planned_device(config)
+    device = planned_device(config, on_cluster)
     sized = size_audit(config, has_gpu=device == "cuda")
     prices = _Prices(sized.model, results)
     bounds = network_calls(sized.model.audit.config, sized.work)
@@ -262,7 +268,7 @@ def _in_words(terms: Sequence[Term]) -> str:
     return ", ".join(f"{number(Span.of(amount))} {unit}" for unit, amount in amounts.items())
 
 
-def planned_device(config: Config) -> str:
-    """Device that the rates are for: as estimate.device says, else as the audit's device says, else as this machine has."""
+def planned_device(config: Config, on_cluster: bool = False) -> str:
+    """Device that the rates are for: as estimate.device says, else as the audit's device says, else a GPU if there is one."""
     named = [device for device in (config["estimate"]["device"], config["device"]) if device not in ("auto", "mps")]
-    return named[0] if named else "cuda" if visible_gpus() else "cpu"
+    return named[0] if named else "cuda" if on_cluster or visible_gpus() else "cpu"
