@@ -20,6 +20,7 @@ from vidmem._config.audit import Audit
 from vidmem._config.sharding import FITTED, models_to_fit
 from vidmem._models.built_sizes import count_parameters
 from vidmem._workflow.estimate import fitted_models
+from vidmem._workflow.estimate.cost import planned_device
 from vidmem._workflow.loading import denoiser_time
 from vidmem._workflow.loading.choice import Loading
 from vidmem._workflow.loading.generation import Generation
@@ -144,6 +145,24 @@ def test_edits_hold_until_an_option_replaces_them(capsys):
     assert told.count("models.wan.steps was 8 and is 4") == 1
     assert audit("--guidance 2")["guidance"] == 2
     assert audit()["guidance"] == 5
+
+
+def test_a_forgotten_option_says_that_it_costs_the_samples(capsys):
+    audit("--guidance 1")
+    audit("--guidance 2")
+    (parts := FILE.parent / "data/generated-wan/parts").mkdir(parents=True)
+    (parts / "one.npy").touch()
+    audit("--guidance 2 --offload")
+    assert "Stored samples" not in capsys.readouterr().err
+    audit()
+    assert "Stored samples" in capsys.readouterr().err
+
+
+def test_an_estimate_for_a_cluster_needs_no_gpu_here(monkeypatch):
+    monkeypatch.setenv("CUDA_VISIBLE_DEVICES", "")
+    config = {"device": "auto", "estimate": {"device": "auto"}}
+    assert (planned_device(config), planned_device(config, on_cluster=True)) == ("cpu", "cuda")
+    assert planned_device(config | {"device": "cpu"}, on_cluster=True) == "cpu"
 
 
 def test_a_value_that_is_set_back_is_no_edit():

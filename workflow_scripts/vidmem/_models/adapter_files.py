@@ -64,6 +64,7 @@ def _other_kind(header: Mapping[str, dict]) -> tuple[str, str] | None:
     if all("motion_modules." in name for name in header):
         return "a motion module of AnimateDiff", "in a configuration, give its folder as components.motion_adapter of the model"
     if len(header) <= _MAX_EMBEDDINGS and not any(name.endswith((".weight", ".bias")) for name in header):
-        return "a textual inversion", "in a configuration, give it under the model's key words; `vidmem init` writes one"
+        hint = "if it is one, list it under `words` of the model in a configuration; `vidmem init` writes one"
+        return "what looks like a textual inversion", hint
     hint = "in a configuration, give a whole checkpoint as the model's path, with the key base; `vidmem init` writes one"
     return f"the weights of a network, such as {others[0]}", hint

@@ -30,7 +30,7 @@ from ..loading.generation import PLACED_BY_OTHERS, Generation, is_placed_by_othe
 from ..loading.machines import H100, UNSEEN_GPU, Machine, machine_of_run
 from ..sizing.stored import keep_loading, read_record, record_file
 from .saved_model import settings_of_model
-from .user_edits import Key, check_written, flat_values, set_values
+from .user_edits import Key, check_written, flat_values, has_samples, set_values
 
 USUAL_BATCH = 4
 """As in the schema."""
@@ -108,7 +108,7 @@ def _machine_of(device: str, others: Sequence[str]) -> Machine:
 
 def _keys_of_samples(stored: Config, name: str) -> Config:
     """The keys with which the stored samples of a model were generated; {} if there are none."""
-    if name not in stored.get("models", {}) or not any(record_file(stored).parent.glob(f"data/generated-{name}/**/*.npy")):
+    if name not in stored.get("models", {}) or not has_samples(record_file(stored).parent, name):
         return {}
     if name not in read_record(stored).get("generated", {}):  # up to 0.7.0, only the configuration had them
         keep_loading(stored, {name: stored["models"][name]})
@@ -126,9 +126,11 @@ def _fit(name: str, entry: Config, folder: Path, kept: Config, machine: Machine)
     if machine == UNSEEN_GPU and not machine.holds(generation.peak(loading)):  # then the cluster must have larger cards
         generation = replace(generation, machine=replace(machine, memory=H100.memory))
         loading = generation.choose(stated)
-    print(generation.line(name, loading, "--dtype"), file=sys.stderr)
-    if machine == UNSEEN_GPU:  # each job chooses the offload for the GPU that it gets
+    line = generation.line(name, loading, "--dtype")
+    if machine == UNSEEN_GPU and loading.offload != "none" and "offload" not in stated:
+        line += " Each job chooses the offload again, for the GPU that it gets."
         loading = loading._replace(offload="none")
+    print(line, file=sys.stderr)
     return loading, generation.largest_batch(loading, USUAL_BATCH)
 
 

@@ -19,6 +19,17 @@ from ...errors import VidmemError
 WRITTEN = ".written.yaml"
 Key = tuple[str, ...]
 """A key with those above it, such as ('models', 'mine', 'guidance')."""
+_WITHOUT_EFFECT = ("label", "offload")
+"""Keys of a model on which no sample depends."""
+_REPLACING = (
+    "Stored samples that depend on this will be replaced by new ones. "
+    "To keep them, press Ctrl-C now, and state the former values or add --name NAME."
+)
+
+
+def has_samples(results: Path, model: str) -> bool:
+    """Whether a model has generated anything into the folder of a run."""
+    return any(results.glob(f"data/generated-{model}/**/*.npy"))
 
 
 def edits_of(file: Path) -> dict[Key, Any]:
@@ -56,9 +67,12 @@ def save_configuration(file: Path, settings: Config) -> None:
         told = ", ".join(f"{'.'.join(key)}: {_shown(kept, key)}" for key in kept)
         print(f"Your edits of {file} still hold: {told}. Delete them there to undo them.", file=sys.stderr)
     # Whoever set a key of a model that generates here, another value may cost its samples.
-    of_models = [key for key in stored | new if stored.get((*key[:2], "kind")) == "diffusers"]
+    of_models = [key for key in stored | new if stored.get((*key[:2], "kind")) == new.get((*key[:2], "kind")) == "diffusers"]
     deleted = [key for key in written if key not in stored] if stored else []
     _name_replaced(file, [*_changed(stored, written), *deleted, *of_models], stored, new)
+    outdated = {key[1] for key in of_models if key[2] not in _WITHOUT_EFFECT and stored.get(key) != new.get(key)}
+    if any(has_samples(file.parent, name) for name in outdated):
+        print(_REPLACING, file=sys.stderr)
     own: Config = {}
     set_values(own, {key: value for key, value in new.items() if key not in kept})
     set_values(own, {key: written[key] for key in kept if key in written})  # so that a value which is set back is no edit
