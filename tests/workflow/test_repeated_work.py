@@ -28,6 +28,7 @@ from vidmem._datasets.items.places import part_text
 from vidmem._extract import indexing
 from vidmem._metrics.cofs import COFS
 from vidmem._pipeline import records
+from vidmem._verify.moments import SOURCE_REACH_S
 from vidmem._video import decode, reader
 from vidmem._video.images import USUAL
 
@@ -124,9 +125,18 @@ def test_a_renamed_file_is_neither_decoded_nor_embedded(again, work):
 
 @pytest.mark.slow
 def test_one_more_sample_decodes_only_itself(again, work):
+    write(again / "samples/late.mp4", seconds("other", 3, 5))
+    scan(again)
+    assert work.decoded.keys() == {"late.mp4"}
+
+
+@pytest.mark.slow
+def test_one_more_copy_also_decodes_the_seconds_around_its_match(again, work):
+    """The cache has only the sampled frames, and a copy is compared with all frames of its source."""
     write(again / "samples/late.mp4", seconds("one", 9.5, 11.5))
     result = scan(again)
-    assert work.decoded.keys() == {"late.mp4"}
+    assert work.decoded.keys() == {"late.mp4", "one.mp4"}
+    assert np.ptp([*work.decoded["one.mp4"]]) <= 2 * SOURCE_REACH_S
     assert 4 <= work.counts["embedded"] <= 12  # its keyframes, their partners, and two that tell the machine
     assert work.counts["aligned"] <= 2 * 2 * 3  # training videos, with and without the filter, in each view
     assert_equal(result, scan(again, cache=False))
