@@ -408,6 +408,11 @@ $defs:
           additionalProperties: false
           required: [file, reason]
           properties: {file: {type: string}, reason: {type: string}}
+      lost_captions:
+        description: Items whose caption or prompt could not be read, and the first of them. The texts are untrusted.
+        type: object
+        required: [n, file, reason]
+        properties: {n: {type: integer, minimum: 1}, file: {type: string}, reason: {type: string}}
       excluded: {type: array, items: {type: string}, description: The first twenty patterns of the key exclude.}
       held_out_arrays: {type: array, items: {type: string}, description: The first twenty arrays whose names say test data.}
       left_out_arrays: {type: array, items: {type: string}, description: The first twenty whose names say another side.}

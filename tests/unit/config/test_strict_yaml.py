@@ -66,13 +66,31 @@ def test_a_file_of_many_levels_is_refused(reader, tmp_path, text):
         reader(tmp_path / "a.yaml")
 
 
-def test_aliases_that_lead_in_a_circle_end(reader, tmp_path):
-    (tmp_path / "a.yaml").write_text("a: &x\n  b: *x\n")
-    content = reader(tmp_path / "a.yaml")
-    assert content["a"]["b"] is content["a"]
+def chain_of_aliases(length, link="[*a{}]"):
+    return "a0: &a0 {x: 1}\n" + "".join(f"a{level}: &a{level} {link.format(level - 1)}\n" for level in range(1, length))
 
 
-@pytest.mark.parametrize("content", [b"a: [1", b"a: \xff", b"a: !!python/tuple [1]", b"a: 1\n---\nb: 2\n", b"? [a]\n: 1\n"])
+@pytest.mark.parametrize("text", ["a: &x\n  b: *x\n", chain_of_aliases(100), chain_of_aliases(1300, "{{<<: *a{}}}")])
+def test_the_levels_behind_an_alias_count(reader, tmp_path, text):
+    (tmp_path / "a.yaml").write_text(text)
+    with pytest.raises(VidmemError, match="100 levels"):
+        reader(tmp_path / "a.yaml")
+    (tmp_path / "a.yaml").write_text(chain_of_aliases(99))
+    assert len(reader(tmp_path / "a.yaml")) == 99
+
+
+@pytest.mark.parametrize(
+    ("encoding", "got"), [("utf-16", "UTF-16"), ("utf-16-be", "UTF-16"), ("utf-32", "UTF-32"), ("cp1252", "Windows-1252")]
+)
+def test_another_encoding_is_named(reader, tmp_path, encoding, got):
+    (tmp_path / "a.yaml").write_text("run: a\nlabel: café\n", encoding=encoding)
+    with pytest.raises(VidmemError, match=f"(?s)text in UTF-8.*{got}.*save the file as UTF-8"):
+        reader(tmp_path / "a.yaml")
+    (tmp_path / "a.yaml").write_text("label: café\n", encoding="utf-8-sig")
+    assert reader(tmp_path / "a.yaml") == {"label": "café"}
+
+
+@pytest.mark.parametrize("content", [b"a: [1", b"a: !!python/tuple [1]", b"a: 1\n---\nb: 2\n", b"? [a]\n: 1\n"])
 def test_what_is_no_plain_yaml_is_named(reader, tmp_path, content):
     (tmp_path / "a.yaml").write_bytes(content)
     with pytest.raises(VidmemError, match="a file in YAML or JSON") as caught:

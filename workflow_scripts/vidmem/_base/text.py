@@ -6,11 +6,26 @@ Names of files and other texts of users are untrusted.
 from __future__ import annotations
 
 import math
+import re
 import unicodedata
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:  # the command uses this module, and should start quickly
     import pandas as pd
+
+DIRECTION_MARKS = "\u202a\u202b\u202c\u202d\u202e\u2066\u2067\u2068\u2069"
+"""Characters that set the direction of all text behind them, beyond the name that has them."""
+_MARKUP = re.compile(r"[\\`*{}\[\]<>#|~!&$]|(?<![^\W_])_|_(?![^\W_])|:(?=//)|(?<=www)\.", re.IGNORECASE)
+"""What GitHub's Markdown takes for emphasis, code, a formula, HTML or a link. An underscore within a word is none."""
+
+
+def as_markdown(text: str) -> str:
+    r"""One line of untrusted text, so that Markdown shows it as it is.
+
+    >>> print(as_markdown("__a_b__ *c* $x$ https://d"))
+    \_\_a_b\_\_ \*c\* \$x\$ https\://d
+    """
+    return _MARKUP.sub(r"\\\g<0>", text)
 
 
 def on_one_line(text: str, limit: int = 200) -> str:

@@ -3,19 +3,21 @@
 from __future__ import annotations
 
 import json
+import math
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 import yaml
 
+from .._base.lists.caption_text import MARKS
 from ..errors import VidmemError
 from .schema import SafeLoader
 
 MOST_VALUES = 1_000_000
 """Values that a file may stand for. An alias counts as all that it repeats."""
 DEEPEST = 100
-"""Lists and mappings inside one another. Some thousand would end the process."""
+"""Lists and mappings inside one another, also through aliases. Some thousand would end the process."""
 BLANKS = {"\t": "a tab", "\xa0": "a no-break space"}
 PLAIN = ("tag:yaml.org,2002:merge", "tag:yaml.org,2002:value")
 """Tags of the keys `<<` and `=`, which stand for themselves."""
@@ -54,12 +56,24 @@ def read_strictly(path: Path | str) -> Any:
 
 def _check_extent(text: str, path: Path | str) -> None:
     """Refuse a file of more values or levels than a configuration can have, before anything is made of them."""
-    depth = values = 0
+    values = 0
+    levels: dict[str | None, float] = {}  # of what an anchor names; an alias inside that would go on for ever
+    anchors: list[str | None] = []
+    deepest = [0.0]  # for the document and each open collection, the deepest level that was reached in it
     for event in yaml.parse(text, Loader=SafeLoader):
-        depth += isinstance(event, yaml.CollectionStartEvent) - isinstance(event, yaml.CollectionEndEvent)
+        if isinstance(event, yaml.CollectionStartEvent):
+            anchors.append(event.anchor)
+            levels[event.anchor] = math.inf
+            deepest.append(len(anchors))
+        elif isinstance(event, yaml.CollectionEndEvent):
+            reached, anchor = deepest.pop(), anchors.pop()
+            levels[anchor] = reached - len(anchors)
+            deepest[-1] = max(deepest[-1], reached)
+        elif isinstance(event, yaml.AliasEvent):
+            deepest[-1] = max(deepest[-1], len(anchors) + levels.get(event.anchor, 0))
         values += isinstance(event, yaml.ScalarEvent)
-        if depth > DEEPEST or values > MOST_VALUES:
-            got, line = "more levels" if depth > DEEPEST else "more values", event.start_mark.line + 1
+        if deepest[-1] > DEEPEST or values > MOST_VALUES:
+            got, line = "more levels" if deepest[-1] > DEEPEST else "more values", event.start_mark.line + 1
             raise VidmemError(f"at most {MOST_VALUES:,} values and {DEEPEST} levels", got, f"{path}, line {line}")
 
 
@@ -79,19 +93,32 @@ def _at_its_line(error: yaml.MarkedYAMLError, path: Path | str) -> VidmemError:
 
 
 def _count(node: yaml.Node, known: dict[int, int]) -> int:
-    """Values that a node stands for. `known` has those of other nodes by their ids; an alias to what it lies in counts as 0."""
+    """Values that a node stands for. `known` has those of other nodes by their ids."""
     if isinstance(node, yaml.ScalarNode):
         return 1
     if id(node) not in known:
-        known[id(node)] = 0
         inner = (one for entry in node.value for one in (entry if isinstance(entry, tuple) else [entry]))
         known[id(node)] = 1 + sum(_count(one, known) for one in inner)
     return known[id(node)]
 
 
+def _decoded(path: Path) -> str:
+    """Text of a file in UTF-8. No other encoding is guessed, because Snakemake reads the file again, and only as UTF-8."""
+    content = path.read_bytes()
+    hint = "save the file as UTF-8; Notepad has that under Save as, Encoding"
+    marked = next((encoding for mark, encoding in MARKS if content.startswith(mark)), "utf-8")
+    if marked != "utf-8" or b"\0" in content[:2]:
+        raise VidmemError("text in UTF-8", "UTF-32" if "32" in marked else "UTF-16", str(path), hint)
+    try:
+        return content.decode("utf-8")
+    except UnicodeDecodeError as error:
+        line = content.count(b"\n", 0, error.start) + 1
+        raise VidmemError("text in UTF-8", "another encoding, such as Windows-1252", f"{path}, line {line}", hint) from error
+
+
 def _text_of(path: Path) -> str:
     """Text of the file. JSON may be indented with tabs, but not every YAML reader takes them."""
-    text = path.read_text(encoding="utf-8")
+    text = _decoded(path)
     try:
         json.loads(text)
     except (ValueError, RecursionError):

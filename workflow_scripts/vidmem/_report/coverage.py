@@ -12,6 +12,7 @@ import pandas as pd
 from .._base.clip_shards import ClipShards
 from .._base.clip_table import REFERENCE_SPLITS, choose_negatives, is_usable, usable
 from .._base.identity import video_of
+from .._base.lists.caption_text import why_lost
 from .._base.machine.faults import raise_if_machine_fault, suppress_file_faults
 from .._base.shards import load_shards
 from .._base.store import load_table, stacked
@@ -60,7 +61,7 @@ def coverage_of(run: Results, name: str) -> dict[str, Any]:
         generated = _of_windows(
             ClipShards.of(samples), lambda ids: (one.item for one in list_made(name, model) if one.item.clip_id in ids)
         )
-    generated |= unread_keys([samples]) | _excluded([model]) | unsplit_sheets(samples)
+    generated |= unread_keys([samples]) | _excluded([model]) | unsplit_sheets(samples) | _lost_captions([samples])
     generated |= left_out_of_samples(name, model, samples)
     return real | {"generated": generated} | _how_compared(run, corpus) | part_key(run, corpus)
 
@@ -76,6 +77,7 @@ def _of_corpus(run: Results, corpus: str) -> dict[str, Any]:
     sources = run.settings["corpora"][corpus]["sources"]
     training = (clips[clips["split"].isin(REFERENCE_SPLITS)] for clips in shards.each("split", "reason", "provenance"))
     absent = unread_keys(training) | _excluded(source for source in sources if source["split"] != "heldout")
+    absent |= _lost_captions(shards.each("clip_id", "status", "reason", "provenance"))
     if any(map(has_own_files, sources)):
         absent |= left_out_of_training(shards.each("split", "reason", "provenance"))
     if is_whole(run.settings):
@@ -222,6 +224,19 @@ def unsplit_sheets(samples: pd.DataFrame) -> dict[str, Any]:
     """The key `unsplit_sheets` for a clip table: how many usable samples seem to be sheets, and the first; {} for none."""
     files = [file_of(provenance) for provenance in usable(samples)["provenance"] if may_be_sheet(provenance)]
     return {"unsplit_sheets": {"n": len(files), "file": min(files)}} if files else {}
+
+
+def _lost_captions(parts: Iterable[pd.DataFrame]) -> dict[str, Any]:
+    """The key `lost_captions`: how many usable items have a caption that cannot be read, and the first; {} for none."""
+    count = 0
+    first: tuple[str, str] | None = None
+    for clips in parts:
+        for row in usable(clips[clips["reason"] != ""]).itertuples():
+            if why := why_lost(row.reason):
+                count += 1
+                lost = json.loads(row.provenance).get("file") or row.clip_id, why
+                first = min(first or lost, lost)
+    return {"lost_captions": {"n": count, "file": first[0], "reason": first[1]}} if first else {}
 
 
 def _marks(parts: Iterable[pd.DataFrame], entries: Iterable[Mapping[str, Any]]) -> list[str]:

@@ -183,6 +183,11 @@ def _left_out(covered: Mapping[str, Any], side: str) -> Iterator[Note]:
     if "unread" in covered:
         text = f"{unread_files(covered, side)}; the key exclude leaves out files that hold none."
         yield Note("unread_files", NOT_COMPARED, {"n": covered["n_unread"]}, text)
+    if lost := covered.get("lost_captions"):
+        what = some(lost["n"], "caption" if side == "training" else "prompt")
+        text = f"{what} of the {HELD[side]} could not be read, such as that of {short_name(lost['file'], 60)}"
+        text += f": {on_one_line(lost['reason'])}. The pixels were compared."
+        yield Note("lost_captions", NOT_COMPARED, {"n": lost["n"]}, text)
     if excluded := [short_name(pattern, 60) for pattern in covered.get("excluded", ())]:
         text = f"Left out of the {HELD[side]}: {', '.join(excluded[:NAMED])}{' and more' * (len(excluded) > NAMED)}."
         yield Note("excluded", NOT_COMPARED, {"n": len(excluded)}, text)
@@ -192,9 +197,9 @@ def _left_out(covered: Mapping[str, Any], side: str) -> Iterator[Note]:
         yield Note("partial_video", NOT_COMPARED, seconds, f"{on_one_line(video['file'])}: {text}.")
     if (more := covered.get("n_partial", 0) - NAMED) > 0:
         yield Note("partial_videos", NOT_COMPARED, {"n": more}, f"{more} more {SIDES[side]} were compared in part.")
-    if lost := covered.get("n_without_motion"):
-        text = f"{lost} {SIDES[side]} were missing or changed when optical flow was computed; add --forcerun flow_videos."
-        yield Note("without_flow", NOT_COMPARED, {"n": lost}, text)
+    if count := covered.get("n_without_motion"):
+        text = f"{count} {SIDES[side]} were missing or changed when optical flow was computed; add --forcerun flow_videos."
+        yield Note("without_flow", NOT_COMPARED, {"n": count}, text)
 
 
 def left_out_notes(covered: Mapping[str, Any], side: str) -> Iterator[Note]:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
@@ -14,7 +13,7 @@ import pandas as pd
 from .._base.clip_table import REFERENCE_SPLITS
 from .._base.code_location import workflow_folder
 from .._base.store import save_csv, save_json, save_text
-from .._base.text import on_one_line, percent, some
+from .._base.text import as_markdown, on_one_line, percent, some
 from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS
 from .._decide.results import Results
 from .._metrics.registry import KINDS
@@ -106,7 +105,7 @@ def plain(text: str, limit: int = 200) -> str:
     >>> plain("a|b <i>*c*</i>")
     'a\\\\|b \\\\<i\\\\>\\\\*c\\\\*\\\\</i\\\\>'
     """
-    return re.sub(r"([\\`*_{}\[\]<>#|~!&])", r"\\\1", on_one_line(text, limit))
+    return as_markdown(on_one_line(text, limit))
 
 
 def _about(model: Model, supplied: bool) -> Iterator[str]:

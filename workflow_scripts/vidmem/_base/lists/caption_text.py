@@ -62,6 +62,15 @@ def no_caption(fault: str) -> str:
     return f"no caption: {fault}" if fault else ""
 
 
+def why_lost(noticed: str) -> str:
+    """The fault for which a row has no caption or prompt, by what the row says; '' if it has lost none.
+
+    >>> why_lost("read as a still; no caption: it is in an unknown encoding; more")
+    'it is in an unknown encoding'
+    """
+    return found[1] if (found := re.search(r"(?:^|; )no (?:caption|prompt): ([^;]*)", noticed)) else ""
+
+
 def decode_caption(data: bytes) -> tuple[str, str]:
     """Decode a caption, without blanks around it and with line breaks as newlines.
 

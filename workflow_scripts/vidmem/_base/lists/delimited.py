@@ -24,6 +24,8 @@ CELL = 2**24
 SEPARATORS = ",;\t|"
 ABOVE = 20
 """Lines in which the header is looked for: spreadsheets write titles and export details above it."""
+LONGEST_HEADER = 2**20
+"""Most characters of a header. A longer line is a row with a long cell, which each separator would parse again."""
 SUM = re.compile(r"(grand )?total|sum|subtotal|summe|gesamt|somme", re.I)
 AMOUNT = re.compile(r"[\d.,\s%]*")
 FENCE = "`" * 3
@@ -87,7 +89,8 @@ def _find_header(path: Path, fits: Fits | None, separators: str, errors: str) ->
     separators = separators or ("\t,;|" if path.suffix.lower() == ".tsv" else SEPARATORS)
     encoding = encoding_of(path)
     with named_errors(path, [1]), open(path, newline="", encoding=encoding, errors=errors) as file:
-        lines = [(line, text) for line, text in enumerate(islice(file, ABOVE), 1) if text.strip()]
+        lines = [(line, text) for line, text in enumerate(islice(file, ABOVE), 1) if not text.isspace()]
+        lines = [(line, text) for line, text in lines if len(text) <= LONGEST_HEADER] or lines[:1]
         found = [Header(line, _cells(text, mark), mark, encoding) for line, text in lines for mark in separators]
     best = max(found, key=lambda header: fits(header.names), default=None) if fits else None
     if fits and best and fits(best.names):

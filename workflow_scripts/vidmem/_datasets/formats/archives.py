@@ -16,7 +16,7 @@ import zlib
 from collections.abc import Callable, Iterable, Iterator
 from functools import lru_cache, partial
 from pathlib import Path
-from typing import IO, Any, NamedTuple
+from typing import IO, Any, NamedTuple, TypeVar
 
 from ..._base.machine.faults import raise_if_machine_fault
 from ..._base.unpacking import BLOCK_BYTES, file_blocks, joined, member_blocks
@@ -28,6 +28,10 @@ from .tars import MAX_MEMBERS, NO_END, TOO_MANY, TarMember, list_tar
 LARGEST_MEMBER = 10**9
 """Most bytes of a member, which is decoded from memory."""
 LARGE_MEMBER = f"a member of more than {LARGEST_MEMBER / 1e9:g} GB: unpack its archive"
+MAX_DEPTH = 100
+MAX_PART = 1024
+"""Most parts of a member's path, and most characters of a part. The cost of a listing grows with their squares."""
+Part = TypeVar("Part", str, list[str])
 FAULTS = (OSError, EOFError, ValueError, RuntimeError, zipfile.BadZipFile, tarfile.TarError, zlib.error, lzma.LZMAError)
 """What the libraries raise on a damaged file. An unknown compression and a missing password are RuntimeErrors."""
 
@@ -153,10 +157,15 @@ def _too_many() -> ClipError:
     return ClipError("skipped", f"it has more than {MAX_MEMBERS:,} members: unpack it, or split it")
 
 
+def _shortened(things: Part, most: int, gap: Part) -> Part:
+    """A text or a list without its middle, if it is longer than a limit."""
+    return things if len(things) <= most else things[: most // 2] + gap + things[-(most // 2) :]
+
+
 def _add(members: dict[str, Member], stated: str, member: Member) -> None:
     """Add a member under a relative name of its own: an archive may have any name, and any name twice."""
     parts = [part for part in readable(stated).replace("\\", "/").replace("\0", "").split("/") if part not in ("", ".", "..")]
-    name = "/".join(parts) or "unnamed"
+    name = "/".join(_shortened(part, MAX_PART, "…") for part in _shortened(parts, MAX_DEPTH, ["…"])) or "unnamed"
     if name in members:
         stem, ending = os.path.splitext(name)
         name = f"{stem} (member {len(members) + 1}){ending}"

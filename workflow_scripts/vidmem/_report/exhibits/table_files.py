@@ -12,6 +12,7 @@ import numpy as np
 import pandas as pd
 
 from ..._base.store import save_csv, save_text
+from ..._base.text import DIRECTION_MARKS, as_markdown
 from ..._compat.latex import usable_inside
 
 ROWS = 20
@@ -21,7 +22,7 @@ CONTEXT = ("Model", "Corpus", "SSCD preset", "Seed", "Extra cost")
 """Columns that move to the note if all rows have the same value."""
 FONTS = {"scriptsize": (85, 50), "tiny": (99, 70)}
 """Size of a table's font -> the letters of a line and the lines of a page in LaTeX's article class, beside a long note."""
-_CONTROL = re.compile(r"[\x00-\x1f\x7f-\x9f\u2028\u2029]")
+_CONTROL = re.compile(rf"[\x00-\x1f\x7f-\x9f\u2028\u2029{DIRECTION_MARKS}]")
 """Control characters. Markdown and LaTeX end a row at some of them, and refuse others."""
 
 
@@ -147,11 +148,9 @@ def to_markdown(table: pd.DataFrame, caption: str = "", note: str = "") -> str:
     """Format a table as GitHub Markdown, its caption above and its note below. Pipes, links and markup are escaped."""
 
     def escape(text: str) -> str:
-        for letter in "\\|[`":
-            text = text.replace(letter, f"\\{letter}")
-        return text.replace("<", "&lt;").replace("\n", " ")
+        return as_markdown(_CONTROL.sub(" ", text))
 
-    lines = ["| " + " | ".join(table.columns) + " |", "|" + " --- |" * len(table.columns)]
+    lines = ["| " + " | ".join(map(escape, table.columns)) + " |", "|" + " --- |" * len(table.columns)]
     lines += ["| " + " | ".join(escape(cell) for cell in row) + " |" for row in _cells(table)]
     head, foot = [f"**{escape(caption)}**", ""] if caption else [], ["", escape(note)] if note else []
     return "\n".join([*head, *lines, *foot] if len(table.columns) else [*head, escape(note)]) + "\n"

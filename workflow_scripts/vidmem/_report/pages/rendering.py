@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import base64
 import gzip
+import json
+import re
 from collections.abc import Mapping
 from functools import cache
 from pathlib import Path
@@ -12,7 +14,7 @@ from typing import Any
 import jinja2
 from jinja2.utils import htmlsafe_json_dumps
 
-from ..._base.text import clock, percent, short_name
+from ..._base.text import DIRECTION_MARKS, clock, percent, short_name
 from ..._metrics.registry import METRICS
 from ..headlines import answer_text, pooled_label
 from ..notes import merged_notes, notes_on, steps_question
@@ -26,6 +28,8 @@ PAGE = Path(__file__).parent / "page"
 HEIGHT = 64
 """Smallest height of a playing pair, pixels. The page enlarges the pixels of small clips without blurring them."""
 _LONGEST_JSON = 1_000_000
+_ESCAPE = re.compile(r"\\\\|\\u(20[26][0-9a-f])")
+"""In JSON: a backslash, or a character near the DIRECTION_MARKS."""
 MEDIA = {".mp4": "video/mp4", ".png": "image/png", ".jpg": "image/jpeg"}
 
 
@@ -42,15 +46,31 @@ def _trials_for_viewer() -> dict[str, dict[str, Any]]:
     }
 
 
+def _visible_json(value: Any) -> str:
+    """JSON in ASCII; see _with_visible_marks."""
+    return _ESCAPE.sub(
+        lambda found: r"\ufffd" if found[1] and chr(int(found[1], 16)) in DIRECTION_MARKS else found[0],
+        json.dumps(value, separators=(",", ":")),
+    )
+
+
+def _with_visible_marks(text: str) -> str:
+    """A text with a replacement character for each of the DIRECTION_MARKS, which would turn the page's own words around."""
+    for mark in DIRECTION_MARKS:
+        text = text.replace(mark, "\ufffd")
+    return text
+
+
 def _packed(value: Any) -> str:
     """A value as the text of a script element: JSON, or base64 of its gzip where that is long."""
-    text = htmlsafe_json_dumps(value, separators=(",", ":"))
+    text = htmlsafe_json_dumps(value, dumps=_visible_json)
     return text if len(text) < _LONGEST_JSON else base64.b64encode(gzip.compress(text.encode(), 6, mtime=0)).decode()
 
 
 def render_page(parts: Mapping[str, Any], template: str = "report.html.j2") -> str:
     """A page. Everything that comes from prompts, captions and file names is escaped by the template."""
-    return _environment().get_template(template).render({"registered_metrics": METRICS.values(), **parts}) + "\n"
+    page = _environment().get_template(template).render({"registered_metrics": METRICS.values(), **parts})
+    return _with_visible_marks(page) + "\n"
 
 
 @cache

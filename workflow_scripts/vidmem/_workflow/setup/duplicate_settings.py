@@ -9,9 +9,8 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-import yaml
-
 from ..._base.text import on_one_line
+from ..._config.strict_yaml import read_strictly
 from ..._datasets.items.item import UNREAD
 from ..._datasets.listing import list_source
 from ..._duplicates.split.folder import SplitFolder
@@ -76,7 +75,7 @@ def write_settings(given: argparse.Namespace) -> Path:
             raise no_set_error(folder, "a folder, an archive or a list of videos or images")
     name = given.name or "-".join([*(one.name or one.path.resolve().name for one in sets.values()), "duplicates"])
     file = Path("results", name_of(name), "duplicates.yaml")
-    stored = yaml.safe_load(file.read_text(encoding="utf-8")) if file.is_file() else {}
+    stored = (read_strictly(file) or {}) if file.is_file() else {}
     former = {source["name"]: source for source in stored.get("corpora", {}).get("training", {}).get("sources", ())}
     paths = {side: seen_from(file.parent, str(folder)) for side, folder in folders.items()}
     is_of_others = stored and paths != {side: keys["path"] for side, keys in former.items()}

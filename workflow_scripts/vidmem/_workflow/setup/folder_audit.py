@@ -16,6 +16,7 @@ from typing import Any
 from ..._base.code_location import workflow_folder
 from ..._base.identity import slug
 from ..._base.levels import SIDE_AXES, SIDE_OPTIONS
+from ..._base.lists.caption_text import why_lost
 from ..._base.machine.system import DEVICE, WINDOWS, relative
 from ..._config.checks import OF_FOLDERS
 from ..._config.completion import complete_config
@@ -356,7 +357,8 @@ def _follow_folders(settings: _Keys, stored: _Keys, asked: str) -> _Keys:
         if model["kind"] == "files":
             own = footage_of(as_source(name, model)) if os.path.exists(model["path"]) else []
             made += own
-            if stored.get("models", {}).get(name, {}).get("captions") != "sidecar" and not any(item.caption for item in own):
+            has_prompts = any(item.caption or why_lost(item.noticed) for item in own)
+            if stored.get("models", {}).get(name, {}).get("captions") != "sidecar" and not has_prompts:
                 model["captions"] = "none"
         elif "limit" in model.get("prompts", {}) and "first_frame" not in model and not any(item.caption for item in training):
             hint = "put a .txt beside each training file, or add --prompts FILE"

@@ -89,13 +89,13 @@ def inventory(config: Config, in_full: bool = False) -> list[str]:
 
 def _inputs(samples: Sequence[Made]) -> list[str]:
     """Lines on how many samples have an input, and which have none. There are no lines if no sample has one."""
-    given = [one for one in samples if "input" in one.noted]
+    given = [one for one in samples if one.inputs]
     if not given:
         return []
-    example = f"{_path(os.path.basename(given[0].noted['input']))} for {_path(given[0].file)}"
+    example = f"{_path(os.path.basename(given[0].inputs[0]))} for {_path(given[0].file)}"
     verb = "has" if len(given) == 1 else "have"
     lines = [f"  inputs: {len(given):,} of {some(len(samples), 'sample')} {verb} an input, such as {example}"]
-    if others := [_path(one.file) for one in samples if "input" not in one.noted]:
+    if others := [_path(one.file) for one in samples if not one.inputs]:
         lines.append(f"  without an input, so every frame counts: {', '.join(_first(others))}")
     return lines
 
