@@ -6,7 +6,15 @@ from vidmem._base.logs import start_logging
 
 
 def train_autoencoder(
-    frames: list[str], plan: dict, weights: Path, preset: str, seed: int, threads: int, folder: Path, ceiling: Path
+    frames: list[str],
+    plan: dict,
+    weights: Path,
+    preset: str,
+    seed: int,
+    threads: int,
+    folder: Path,
+    ceiling: Path,
+    size: list[int] | None = None,
 ) -> None:
     import numpy as np
     import torch
@@ -16,8 +24,9 @@ def train_autoencoder(
     from vidmem._extract.descriptors import PRESETS, describe_frames, load_encoder
     from vidmem._models.families.autoencoder import fit_autoencoder, median_psnr, rebuild
     from vidmem._models.training.training_set import frames_of, images_of
+    from vidmem._video.stored_frames import enlarged
 
-    pictures = np.concatenate([load_array(path) for path in frames])
+    pictures = np.concatenate([enlarged(rows, size or rows.shape[1:3]) for rows in map(load_array, frames)])
     images = images_of(pictures)
     torch.set_num_threads(threads)
     torch.manual_seed(seed)
@@ -46,4 +55,5 @@ if "snakemake" in globals():
         snakemake.threads,
         Path(snakemake.output[0]).parent,
         Path(snakemake.output.ceiling),
+        snakemake.config["corpora"][snakemake.config["train"]["corpus"]]["size"],
     )

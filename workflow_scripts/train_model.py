@@ -24,6 +24,7 @@ def train_model(
     from vidmem._models.training.card import model_card, training_record
     from vidmem._models.training.train import DiffusionPlan, DiffusionTrainer, train_and_save
     from vidmem._models.training.training_set import training_set
+    from vidmem._video.stored_frames import enlarged
 
     torch.set_num_threads(threads)
     torch.manual_seed(seed)
@@ -31,7 +32,7 @@ def train_model(
     tables = [load_table(path) for path in inputs.clips]
     frames: dict = {}
     for table, path in zip(tables, inputs.frames, strict=True):
-        frames |= frame_rows(table, path)
+        frames |= {clip_id: enlarged(stored, size) for clip_id, stored in frame_rows(table, path).items()}
     clips = usable(pd.concat(tables, ignore_index=True)).sort_values("clip_id")
     data = training_set(clips, frames, vae, kind)
     pipeline = build_pipeline(kind, vae, data.captions + data.image_captions, size[0] // vae.config.patch, plan)

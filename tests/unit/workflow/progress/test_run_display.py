@@ -11,9 +11,10 @@ from snakemake_interface_logger_plugins.common import LogEvent
 
 from vidmem._workflow.estimate.cost import Cost
 from vidmem._workflow.estimate.spans import Span
+from vidmem._workflow.progress.activities import activity
 from vidmem._workflow.progress.run_display import LiveScreen, PlainScreen, RunDisplay, View, rough_time, screen_on
 from vidmem._workflow.progress.run_estimate import job_seconds
-from vidmem._workflow.progress.run_times import PRIOR_S, RunTimes, last_rate
+from vidmem._workflow.progress.run_times import PRIOR_S, Job, RunTimes, kind_of, last_rate
 
 RATE = "2026-12-01 10:00:00,000 INFO describe: 12 of 40, 2.00 clip/s, 14 s left\n"
 
@@ -73,16 +74,45 @@ def test_time_left_begins_with_the_estimate_and_follows_the_pace():
     assert slow.left(240.0) > 150
 
 
-def test_a_running_job_counts_by_its_time_but_not_more_than_its_estimate(shown):
+def test_a_job_that_overruns_raises_the_time_left(shown):
     display, times, clock, _ = shown
     times.seconds = {"describe": 10.0, "score": 2.0, "all": 0.0}
     display.emit(job(1, "describe"))
     before = times.left(clock.now)
     clock.now += 5
-    assert times.left(clock.now) == pytest.approx((42 - 5) / ((5 + 2 * PRIOR_S) / (5 + PRIOR_S)))
     assert times.left(clock.now) < before
     clock.now += 500
-    assert times.left(clock.now) == pytest.approx((42 - 10) / ((10 + 2 * PRIOR_S) / (505 + PRIOR_S)))
+    assert times.left(clock.now) > 250
+
+
+@pytest.mark.parametrize("label", ["verify", "read real videos"])
+def test_the_time_left_is_never_below_what_a_running_job_says(tmp_path, label):
+    (tmp_path / "log").write_text(f"12:00 INFO {label}: 5 of 90, 0.2 item/s, 420 s left\n")
+    times = RunTimes({"describe": 40, "score": 1}, 8, 0.0, {"describe": 60.0, "score": 3.0})
+    times.done["describe"] = 40
+    times.running[1] = Job("score", "", str(tmp_path / "log"), 300.0)
+    assert times.left(325.0) == 420
+
+
+def test_each_set_has_its_own_estimate():
+    cost = Cost("describe", 4, 4, "", Span.of(204), False, (), (), of_subjects={"corpus-a": 100.0, "controls-a": 2.0})
+    times = RunTimes({"describe corpus-a": 2, "describe controls-a": 2}, 1, 0.0, job_seconds([cost]))
+    for number in range(2):
+        times.running[number] = Job("describe", "", "", 100.0 * number, kind_of("describe", {"set": "corpus-a"}))
+        times.finish(number, 100.0 * (number + 1))
+    assert times.left(200.0) == pytest.approx(4)
+
+
+def test_a_table_that_needs_no_results_is_not_announced():
+    stream, times = io.StringIO(), RunTimes({"show_detection": 1, "read_videos": 1, "show_matches": 1}, 2, 0.0)
+    stages = dict.fromkeys(times.to_do, "stage")
+    display = RunDisplay(Handler(), times, stages, lambda view: PlainScreen(view, stream), Clock(), activity)
+    for number, rule in enumerate(times.to_do):
+        display.emit(job(number, rule))
+        display.emit(record(LogEvent.JOB_FINISHED, job_id=number))
+    display.close()
+    said = [line.rpartition(": ")[2] for line in stream.getvalue().splitlines()]
+    assert said == ["reading training videos", "making tables and figures"]
 
 
 def test_nothing_is_promised_without_a_rate(shown):
@@ -194,14 +224,14 @@ def test_without_rich_a_terminal_has_lines(monkeypatch):
     assert isinstance(screen, PlainScreen)
 
 
-def test_the_share_goes_by_work_and_by_the_items_that_a_running_job_has_counted(shown, tmp_path):
+def test_the_share_goes_by_time_and_by_the_items_that_a_running_job_has_counted(shown, tmp_path):
     display, times, clock, _ = shown
     times.seconds = {"describe": 1.0, "score": 96.0, "all": 0.0}
     times.done["describe"] = 4
-    assert display.view().share == pytest.approx(0.04)
+    assert display.view().share == 0
     log = tmp_path / "score.log"
     log.write_text("12:00 INFO read real videos: 25 of 100, 0.02 video/s\n")
     display.emit(job(1, "score", str(log)))
     clock.now += 1000  # ten times its estimate
-    assert display.view().share == pytest.approx(0.28)
-    assert times.left(clock.now) > 600
+    assert display.view().share == pytest.approx(0.25)
+    assert times.left(clock.now) == pytest.approx(3000)

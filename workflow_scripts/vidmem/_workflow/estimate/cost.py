@@ -50,6 +50,7 @@ class Cost:
         seconds: time of all its jobs: for how long they reserve a GPU if they hold one, and else on one core.
         sources: where the rates come from; missing: work without a known rate.
         cpu_s, gpu_s: seconds in which cores and GPUs compute, summed over all of them.
+        of_subjects: the name of a set, corpus, model or inversion -> the seconds of one job on it.
     """
 
     rule: str
@@ -62,6 +63,7 @@ class Cost:
     missing: tuple[str, ...]
     cpu_s: float | None = None
     gpu_s: float | None = None
+    of_subjects: Mapping[str, float] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -164,16 +166,20 @@ class _Prices:
         known = self.rates["gpu" if self.has_gpu else "cpu"]
         seconds = 0.0
         sources = set()
+        of_subjects = {}
         for one in calls:
             rate = model_rate(one, known, self.model, self.inversions)
             seconds += one.amount.high * rate.seconds
             sources.add(rate.source)
+            if (subject := {costs_of(rule).wildcard: one.name}) in self.model.subjects(rule):
+                shared_s = one.amount.high * rate.seconds / len(self.model.pieces(rule, subject))
+                of_subjects[one.name] = shared_s + known_rate(self.rates["cpu"], "torch").seconds
             if not rate.variant:  # a measured rate has the shape of its samples there
                 key = f"estimate.seconds.{one.name}"
                 origin = "as stated" if key in rate.source else rate.source
                 self._assume(f"{one.name}: {rate.seconds:.2g} s a network evaluation, {origin} ({key})")
         work = f"{number(total([one.amount for one in calls]))} evaluations"
-        return self._of_network(rule, jobs, work, seconds, sources)
+        return replace(self._of_network(rule, jobs, work, seconds, sources), of_subjects=of_subjects)
 
     def _of_training(self, jobs: int) -> Cost:
         plans = self.config["train"]["models"]
@@ -194,8 +200,11 @@ class _Prices:
     def _of_terms(self, rule: str, jobs: int) -> Cost:
         """The cost of a rule by the cost model."""
         sources = {f"costs.yaml, times {machine_factor():.1f} for this machine"}
-        cpu_s = reserved_s = jobs * costs_of(rule).seconds.get("job", 0) * machine_factor()
+        start_s = costs_of(rule).seconds.get("job", 0) * machine_factor()
+        cpu_s = reserved_s = jobs * start_s
         gpu_s = 0.0
+        holds_gpu = self.has_gpu and self.model.holds_gpu(rule)
+        of_subjects = {}
         for subject in self.model.subjects(rule):
             pieces = self.model.pieces(rule, subject)
             job_cpu_s, job_gpu_s, measured = self._of_job(rule, subject)
@@ -208,12 +217,13 @@ class _Prices:
             cpu_s += len(pieces) * job_cpu_s
             gpu_s += len(pieces) * job_gpu_s
             reserved_s += len(pieces) * job_s
-        holds_gpu = self.has_gpu and self.model.holds_gpu(rule)
+            if len(subject) == 1:
+                of_subjects[subject[costs_of(rule).wildcard]] = start_s + (job_s if holds_gpu else job_cpu_s)
         if holds_gpu:
             self._assume_gpu()
         seconds = Span.of(reserved_s if holds_gpu else cpu_s)
         work = _in_words(self.model.terms(rule))
-        return Cost(rule, jobs, jobs, work, seconds, holds_gpu, tuple(sorted(sources)), (), cpu_s, gpu_s)
+        return Cost(rule, jobs, jobs, work, seconds, holds_gpu, tuple(sorted(sources)), (), cpu_s, gpu_s, of_subjects)
 
     def _of_job(self, rule: str, subject: Mapping[str, str]) -> tuple[float, float, set[str]]:
         """CPU and GPU seconds of a job after its start, and the user's runs whose rates were taken."""

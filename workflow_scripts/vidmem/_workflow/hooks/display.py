@@ -21,7 +21,7 @@ from ..._config.first_look import BRIEF
 from ..._config.first_pass import has_first_pass
 from ..progress.activities import activity
 from ..progress.estimate_request import ask_for_seconds
-from ..progress.run_times import RunTimes
+from ..progress.run_times import RunTimes, kind_of
 from ..run.context import Run
 from ..script_workers import Workers
 from ..snakemake_internals.directives import prefix_commands
@@ -80,8 +80,10 @@ class Display:
         invocation = run.invocation
         stages = {name: file.stem for name, file in files.items() if file.suffix == ".smk"}
         jobs = Counter(job.rule_name for job in run.plan.jobs() if job.rule_name in stages)
-        to_do = Counter(job.rule_name for job in run.plan.due() if job.rule_name in stages)
-        times = RunTimes(to_do, invocation.cores or invocation.nodes or 1, time.monotonic())
+        due = [job for job in run.plan.due() if job.rule_name in stages]
+        to_do = Counter(job.rule_name for job in due)
+        kinds = Counter(kind_of(job.rule_name, dict(job.wildcards.items())) for job in due)
+        times = RunTimes(kinds, invocation.cores or invocation.nodes or 1, time.monotonic())
         if to_do.total() > _FEW_JOBS or (has_first_pass(run.config) and to_do["read_videos"]):
             self._estimate = partial(_estimate_times, run, times, jobs, to_do)
         has_videos = any(corpus["frames"] > 1 for corpus in run.config["corpora"].values())

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import re
 
+TABLES = "making tables and figures"
+PAGE = "writing the page"
 _RULES = {
     "fetching what is needed": "fetch_* convert_model",
     "reading training {things}": "read_videos read_corpus read_features read_training_frames",
@@ -26,14 +28,14 @@ _RULES = {
     "mitigating": "mitigate_clips hidden",
     "inverting images": "invert_images probe_model",
     "training a model": "train_*",
-    "making tables and figures": "show_* save_clips explain_figure",
-    "writing the page": "write_report write_duplicates",
+    TABLES: "show_* save_clips explain_figure",
+    PAGE: "write_report write_duplicates",
     "writing the split": "split",
 }
 """Activity -> its rules; a star stands for any letters. The first that fits counts. Other rules take no time to speak of."""
 COUNTED = re.compile(r"(?:read|extract|generate|invert|compare|pairs)[^:]*: (\d+ of \d+)")
 """Lines of a job's log that count what the user knows."""
-STEP = re.compile(r"(refine|verify|scan|align motion): (\d+ of \d+)")
+STEP = re.compile(r"(refine|verify|scan|align motion|find versions): (\d+ of \d+)")
 """Lines that count within one of several steps of a job."""
 
 

@@ -10,17 +10,20 @@ import logging
 import signal
 import threading
 import time
+from collections import Counter
 from collections.abc import Callable, Mapping
 from types import FrameType
 from typing import Any, NamedTuple, Protocol, TextIO, cast
 
 import psutil
 
-from .activities import with_count
-from .run_times import Job, RunTimes, last_rate
+from .activities import PAGE, TABLES, with_count
+from .run_times import Job, RunTimes, kind_of, last_rate, rule_of
 
 SHOWN = 8
 """Running jobs that are shown at once."""
+BRIEF_S = 10.0
+"""Seconds up to which a job is brief."""
 SILENT = ("shellcmd", "resources_info", "run_info", "job_started", "progress")
 """Events of Snakemake that the display says in its own way, or not at all."""
 REPEATED = "Select jobs to execute"
@@ -114,7 +117,7 @@ class RunDisplay(logging.Handler):
             return
         if event == "job_info":
             self._times.running[about["jobid"]] = (job := self._job(about))
-            if self._words and (words := self._words(job.rule)) not in self._begun:
+            if self._words and (words := self._activity(job)) not in self._begun:
                 self._begun.add(words)
                 self._screen.finished(f"{self.head()}: {words}")
         elif event == "job_finished":
@@ -126,6 +129,15 @@ class RunDisplay(logging.Handler):
         elif event not in SILENT and not record.getMessage().startswith(REPEATED) and self._before.filter(record):
             self._say(self._before.format(record))
 
+    def _activity(self, job: Job) -> str:
+        """What a job does for the user; '' for a brief one that makes a table early, because it needs no results."""
+        words_of = self._words or str
+        if words_of(job.rule) == TABLES and self._clock() - job.began < BRIEF_S:
+            open_rules = map(rule_of, Counter(self._times.to_do) - self._times.done.copy())
+            if any(words_of(rule) not in ("", TABLES, PAGE) for rule in open_rules):
+                return ""
+        return words_of(job.rule)
+
     def _say(self, text: str) -> None:
         if self.held is None:
             self._screen.say(text)
@@ -134,10 +146,11 @@ class RunDisplay(logging.Handler):
 
     def _job(self, about: Mapping[str, Any]) -> Job:
         words = " ".join(str(value) for name, value in about["wildcards"].items() if name != "run")
-        return Job(about["rule_name"], words, next(iter(about["log"] or []), ""), self._clock())
+        rule, log = about["rule_name"], next(iter(about["log"] or []), "")
+        return Job(rule, words, log, self._clock(), kind_of(rule, about["wildcards"]))
 
     def _finish(self, number: int) -> None:
-        job = self._times.finish(number)
+        job = self._times.finish(number, self._clock())
         if job and job.rule in self._stages and not self._words:
             self._screen.finished(f"{self.head()}  done: {self._named(job)} ({self._clock() - job.began:.0f} s)")
 
@@ -156,8 +169,8 @@ class RunDisplay(logging.Handler):
         named = [job for job in tuple(self._times.running.values()) if job.rule in self._stages]
         now, jobs = self._clock(), sorted(named, key=lambda job: job.began)
         told = [f"{self._named(job)}  {now - job.began:.0f} s  {last_rate(job.log)}".rstrip() for job in jobs[:SHOWN]]
-        if words := self._words:
-            told = [with_count(words(job.rule), last_rate(job.log)) for job in jobs[:SHOWN] if words(job.rule)]
+        if self._words:
+            told = [with_count(words, last_rate(job.log)) for job in jobs[:SHOWN] if (words := self._activity(job))]
         told = ["".join(letter if letter.isprintable() else " " for letter in line) for line in told]  # names are hostile
         more = [f"and {len(jobs) - SHOWN} more"] if len(jobs) > SHOWN else []
         return View(self._times.share(now), self.head(), told + more)

@@ -16,8 +16,9 @@ from ..estimate.cost import Cost, estimate_audit
 
 
 def job_seconds(costs: Sequence[Cost]) -> dict[str, float | None]:
-    """Estimated seconds of one job of each rule; None where no rate is known."""
+    """Estimated seconds of one job of each rule, and of each kind_of job that has its own; None where no rate is known."""
     means = {cost.rule: (cost.seconds.low + cost.seconds.high) / 2 / cost.jobs for cost in costs if cost.jobs}
+    means |= {f"{cost.rule} {subject}": seconds for cost in costs for subject, seconds in cost.of_subjects.items()}
     return {rule: None if math.isinf(seconds) else seconds for rule, seconds in means.items()}
 
 

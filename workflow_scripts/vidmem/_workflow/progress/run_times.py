@@ -18,6 +18,9 @@ PRIOR_S = 30.0
 RATE = re.compile(r" INFO ([^\n]+: \d+ of [^\n]+)\n")
 WHOLE_JOB = re.compile(r"(?:read|extract|generate|invert|compare)[^:]*: (\d+) of ([1-9]\d*)")
 """Such a line if it counts all the work of its job, and not one of several steps."""
+STATED_LEFT = re.compile(r", (\d+) s left")
+OVERRUN = 0.5
+"""A job that has outlasted its estimate is expected to go on for this share of its age."""
 
 
 class Job(NamedTuple):
@@ -26,12 +29,28 @@ class Job(NamedTuple):
     Attributes:
         rule: name of its rule; about: its wildcards in words; log: path of its log, '' for none.
         began: when it began, seconds of the clock that the run uses.
+        kind: see kind_of; '' if it is its rule.
     """
 
     rule: str
     about: str
     log: str
     began: float
+    kind: str = ""
+
+
+def kind_of(rule: str, wildcards: Mapping[str, object]) -> str:
+    """A name for the jobs that take equally long: those of one rule on one set, corpus, model or inversion.
+
+    >>> kind_of("describe_frames", {"set": "corpus-films", "shard": "0"}), kind_of("decide", {})
+    ('describe_frames corpus-films', 'decide')
+    """
+    return next((f"{rule} {wildcards[name]}" for name in ("set", "corpus", "model", "inversion") if name in wildcards), rule)
+
+
+def rule_of(kind: str) -> str:
+    """The rule of a kind_of job."""
+    return kind.partition(" ")[0]
 
 
 @dataclass
@@ -39,12 +58,13 @@ class RunTimes:
     """The jobs of a run: what is done, what runs, and how long the rest will take.
 
     Attributes:
-        to_do: rule -> number of its jobs when the run began.
+        to_do: a kind_of job, or a rule -> number of its jobs when the run began.
         lanes: jobs that run beside each other at most.
         began: when the run began, seconds.
-        seconds: rule -> estimated seconds of one job; empty while nothing is estimated.
-        done: rule -> number of finished jobs.
+        seconds: the same -> estimated seconds of one job; empty while nothing is estimated.
+        done: the same -> number of finished jobs.
         running: number of a job -> the job.
+        took: the kind and the seconds of each finished job.
     """
 
     to_do: Mapping[str, int]
@@ -53,46 +73,65 @@ class RunTimes:
     seconds: Mapping[str, float] = field(default_factory=dict)
     done: Counter[str] = field(default_factory=Counter)
     running: dict[int, Job] = field(default_factory=dict)
+    took: list[tuple[str, float]] = field(default_factory=list)
+    _highest_share: float = field(default=0.0, init=False)
 
-    def finish(self, number: int) -> Job | None:
-        """Count a job as done. Return it, or None if its start was not seen."""
+    def finish(self, number: int, now: float | None = None) -> Job | None:
+        """Count a job as done, at some time if that is known. Return it, or None if its start was not seen."""
         job = self.running.pop(number, None)
-        if job and job.rule in self.to_do:  # a target that only names files is not counted
-            self.done[job.rule] += 1
+        if job and (kind := self._kind(job)):
+            self.done[kind] += 1
+            if now is not None:
+                self.took.append((kind, now - job.began))
         return job
 
+    def _kind(self, job: Job) -> str:
+        """The key of a job in `to_do`; '' for a target that only names files."""
+        return next((key for key in (job.kind, job.rule) if key in self.to_do), "")
+
     def share(self, now: float) -> float:
-        """How much of the run is done, 0 to 1: of its estimated seconds, or of its jobs while those are not known."""
-        finished, rest = self._work(now)
-        if math.isinf(finished + rest) or not finished + rest:
+        """How much of the run is done, 0 to 1: of its time, or of its jobs while that is not known. It never falls."""
+        left, elapsed = self.left(now), now - self.began
+        if left is None or not left + elapsed:
             return self.done.total() / max(1, sum(self.to_do.values()))
-        return finished / (finished + rest)
+        self._highest_share = max(self._highest_share, elapsed / (elapsed + left))
+        return self._highest_share
 
     def left(self, now: float) -> float | None:
         """Seconds until the run ends; None if that is not known.
 
-        The estimate is divided by the pace: estimated seconds that were done in each second of the run.
+        A running job is judged by itself. The estimate of the waiting ones is divided by the pace of the run: the estimated
+        seconds that were done in each of its seconds.
         """
-        finished, rest = self._work(now)
-        pace = (finished + PRIOR_S * self.lanes) / (now - self.began + PRIOR_S)
-        return None if math.isinf(finished + rest) else rest / pace
-
-    def _work(self, now: float) -> tuple[float, float]:
-        """Estimated seconds that are done, and that are left. They are infinite where a rule has no rate."""
         done = self.done.copy()  # another thread counts
+        running = [(kind, job) for job in tuple(self.running.values()) if (kind := self._kind(job))]
         open_jobs = Counter(self.to_do) - done
-        rest = sum(count * self.seconds.get(rule, math.inf) for rule, count in open_jobs.items())
-        begun = sum(self._done_of(job, now) for job in tuple(self.running.values()))
-        finished = sum(count * self.seconds.get(rule, 0.0) for rule, count in done.items())
-        return finished + begun, max(0.0, rest - begun)
+        estimates = {kind: self.seconds.get(kind, self.seconds.get(rule_of(kind), math.inf)) for kind in self.to_do}
+        known = {kind: seconds for kind, seconds in estimates.items() if math.isfinite(seconds)}
+        if not known.keys() >= {*open_jobs, *dict(running)}:
+            return None
+        slowdown = self._slowdown(known)
+        remaining = [_remaining(job, slowdown * known[kind], now) for kind, job in running]
+        finished = sum(count * known.get(kind, 0.0) for kind, count in done.items())
+        for (kind, job), seconds in zip(running, remaining):
+            finished += known[kind] * (now - job.began) / max(now - job.began + seconds, 1e-9)
+        pace = (finished + PRIOR_S * self.lanes) / (now - self.began + PRIOR_S)
+        waiting = sum(count * known[kind] for kind, count in (open_jobs - Counter(kind for kind, _ in running)).items())
+        return max([waiting / pace + sum(remaining) / max(1, len(remaining)), *remaining])
 
-    def _done_of(self, job: Job, now: float) -> float:
-        """Estimated seconds that a running job has done: by the items that its log counts, or else by the clock."""
-        seconds = self.seconds.get(job.rule, 0.0)
-        counted = WHOLE_JOB.match(last_rate(job.log))
-        if counted and math.isfinite(seconds):
-            return seconds * min(1.0, int(counted[1]) / int(counted[2]))
-        return min(now - job.began, seconds)
+    def _slowdown(self, estimates: Mapping[str, float]) -> float:
+        """How many times their estimate the finished jobs took."""
+        took = [(seconds, estimates[kind]) for kind, seconds in tuple(self.took) if kind in estimates]
+        return (PRIOR_S + sum(seconds for seconds, _ in took)) / (PRIOR_S + sum(estimate for _, estimate in took))
+
+
+def _remaining(job: Job, expected: float, now: float) -> float:
+    """Seconds that a running job still takes: by the rate in its log, by what is expected of it, or else by its age."""
+    age, line = now - job.began, last_rate(job.log)
+    stated = float(found[1]) if (found := STATED_LEFT.search(line)) else 0.0
+    if (counted := WHOLE_JOB.match(line)) and 0 < int(counted[1]) < int(counted[2]):
+        return stated or age * (int(counted[2]) / int(counted[1]) - 1)
+    return max(stated, expected - age, OVERRUN * age)
 
 
 def last_rate(log: str) -> str:
