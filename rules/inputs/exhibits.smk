@@ -81,7 +81,7 @@ FILES = {
         *audit.lists("frames", GENERATED + REAL),
         *audit.lists("motion", GENERATED + REAL),
         *parts_of("regions", GENERATED, "parquet", parts=audit.region_shards),
-        *BACKGROUNDS,
+        *(BACKGROUNDS + _REAL_ITEMS + _VERIFIED["generated"]),
     ],
     "regions": [
         *scores_of(*CONTROLS),
@@ -106,6 +106,7 @@ FILES = {
         *below(*(f"pairs/{name}.parquet" for name in GENERATED)),
         *(path for kind in ("frames", *KINDS) for path in audit.lists(kind, GENERATED + REAL + _ALL_CONTROLS)),
         *parts_of("data", GUIDED, "guidance.parquet", "clips.parquet"),
+        *(_REAL_ITEMS + _VERIFIED["generated"]),
     ],
 }
 """Subject of exhibits -> the files that it is made from."""

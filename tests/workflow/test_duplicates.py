@@ -248,5 +248,6 @@ def test_an_audit_of_images_has_the_groups_and_follows_the_decisions_of_duplicat
     assert {*pd.read_csv(folder / "results/drawn/tables/versions.csv")["training_file"]} == {"a.jpg", "coffee.png"}
     section = (folder / "results/drawn/report.html").read_text().partition('id="versions"')[2].partition("</section>")[0]
     assert ("is in training 2 times" in section, section.count("<img")) == (True, 2)
+    assert ", 2x in training" in (folder / "results/drawn/figures/fig3_image_panel.svg").read_text()
     found = command(folder, "find", "drawn/copy.jpg", "results/drawn/audit.yaml")
     assert "which is in training 2 times" in " ".join(found.stdout.split()), found.stderr

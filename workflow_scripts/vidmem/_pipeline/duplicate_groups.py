@@ -1,40 +1,48 @@
-"""Name the file that `vidmem duplicates` would keep among the versions of some training items of an audit."""
+"""Name the file to keep among the versions that an audit has found of some training items.
+
+`vidmem duplicates` compares every file of a group with the best ones, which takes longer than the audit itself.
+Here only a few files of each group are compared, by the same test.
+"""
 
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Sequence
+import os
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from dataclasses import replace
 from functools import partial
 
 import pandas as pd
 
-from .._base.groups import both_ways
 from .._base.identity import video_of
 from .._datasets.listing import each_item
 from .._datasets.reading import wanted_of
+from .._datasets.recent_frames import holding_frames
 from .._datasets.recording import Recording, Recordings
 from .._decide.results import Results
 from .._decide.review import decided_pairs
-from .._duplicates.answer import Tables, duplicate_tables
-from .._duplicates.compare.shared_footage import DUPLICATE
-from .._search.references import OpenReferences, ReferenceShards
+from .._duplicates.answer import duplicate_tables
+from .._duplicates.pairs import pair_table
+from .._search.references import ReferenceShards
 from .._search.scan_plan import scan_plan
 from .._sources.table import Versions
 from ..errors import ClipError, VidmemError
-from .duplicates import judge_of, related_pairs
+from .duplicates import judge_of
 from .records import Corpus, Settings
 
 MAX_EXAMINED = 100
-"""Items of a large corpus whose duplicates are searched and compared here. Each costs about a core-minute in WebVid."""
+"""Items of a large corpus whose files are compared here. Each costs about a core-minute in WebVid."""
+MAX_RIVAL_FILES = 2
+"""Files of a group with which its most often copied item is compared."""
 
 
 def groups_of(run: Results, clips: pd.DataFrame) -> pd.DataFrame:
-    """For some training clips of an audit: their `group`, as duplicates.csv names it, and its `size`; see _groups_with_sizes.
+    """For some training clips of an audit: `group`, the file to keep of their versions, and `size`, the number of these.
 
-    A clip without a duplicate has the group '' and the size 1. `clips` has the columns corpus and clip_id.
-    In a large corpus, the clips after the first MAX_EXAMINED have no group, and the size 0 unless their versions are known.
+    `clips` has the columns corpus and clip_id, and the most important clip first. The group is '' if no compared file
+    stands for another. In a large corpus, the clips after the first MAX_EXAMINED have no group, and the size 0 unless their
+    versions are known.
     """
     groups = {
         corpus: run.compute_once(partial(_groups_in_corpus, run, corpus, list(names)), ("groups", corpus, frozenset(names)))
@@ -45,58 +53,55 @@ def groups_of(run: Results, clips: pd.DataFrame) -> pd.DataFrame:
 
 
 def _groups_in_corpus(run: Results, corpus_name: str, names: Sequence[str]) -> dict[str, tuple[str, int]]:
-    """Clip id -> its group and the group's size, for those of some items that have a duplicate."""
+    """Clip id -> its group and the group's size."""
     set_name = f"corpus-{corpus_name}"
     if set_name not in run.lists("frames"):  # programs that were written for earlier releases do not declare the frames
         return {}
     references = ReferenceShards.listed(run.lists("content")[set_name], "content")
     corpus = Corpus({"content": references}, partial(run.frames.recordings, set_name))
-    known: dict[str, Versions] = {}
+    versions: dict[str, Versions] = {}
     for model in run.models_on(corpus_name):
-        known |= run.matched_sources(model).versions
-    further = {}
-    if scan_plan().is_large:
-        further = {name: ("", len({*map(video_of, known.get(name, Versions(())).members)})) for name in names[MAX_EXAMINED:]}
-        names = names[:MAX_EXAMINED]
-    corpus.versions.prepare({*names} - known.keys())  # those that only match by motion
-    versions = {name: known.get(name) or corpus.versions.of(name) for name in names}
-    versions = {name: group for name, group in versions.items() if len(group.with_overlaps) > 1}
-    if not versions:
-        return further
-    related = sorted({name for group in versions.values() for name in (*group.tested, *group.overlaps)} | {*versions})
-    among = replace(corpus, references={"content": OpenReferences(references.features_of(related), related)})
-    kept = _kept_files(run, corpus_name, among, versions)
-    return further | {
-        name: (best, max(size, len({*map(video_of, group.members)})))
-        for name, group in versions.items()
-        for best, size in [kept.get(name, ("", 1))]
-    }
+        versions |= run.matched_sources(model).versions
+    examined = names[:MAX_EXAMINED] if scan_plan().is_large else names
+    for group in corpus.versions.groups_of([name for name in examined if name not in versions]):  # they match only by motion
+        versions = dict.fromkeys(group.members, group) | versions
+    copied = defaultdict[Versions, list[str]](list)
+    for name in examined:
+        copied[versions.setdefault(name, Versions((name,)))].append(name)
+    kept = _kept_files(run, corpus_name, corpus, {group: own for group, own in copied.items() if len(group.with_overlaps) > 1})
+    return {name: (kept.get(name, ""), len({*map(video_of, versions.get(name, Versions(())).members)})) for name in names}
 
 
-def _kept_files(run: Results, corpus_name: str, corpus: Corpus, names: Iterable[str]) -> dict[str, tuple[str, int]]:
-    """What _groups_with_sizes gives for some items. Being a version drops no file, so the stricter test decides here."""
-    section = run.settings["corpora"][corpus_name]
-    settings = Settings(size=tuple(section["size"]))
-    pairs = _pairs_around(corpus, names, settings)
-    paired = run.clip_shards(f"corpus-{corpus_name}").rows({*pairs["query"], *pairs["other"]})
-    if paired.empty:
+@holding_frames()
+def _kept_files(run: Results, corpus_name: str, corpus: Corpus, copied: Mapping[Versions, Sequence[str]]) -> dict[str, str]:
+    """Copied item -> the file to keep of its group. Being a version drops no file, so the stricter test decides here."""
+    if not copied:
         return {}
-    paired, footage = _with_image_files(paired, section, corpus.footage)
-    decided = decided_pairs(run.settings.get("labels", {}).get("file"), paired, paired)
-    judge = judge_of(Corpus(corpus.references, footage), settings)
-    return _groups_with_sizes(duplicate_tables(paired, pairs, judge, decided))
+    section = run.settings["corpora"][corpus_name]
+    clips = run.clip_shards(f"corpus-{corpus_name}").rows(name for group in copied for name in group.with_overlaps)
+    clips, footage = _with_image_files(clips, section, corpus.footage)
+    ranks = dict(zip(clips["clip_id"], map(_promise, clips["provenance"])))
+    judge = judge_of(Corpus(corpus.references, footage), Settings(size=tuple(section["size"])))
+    kept = {}
+    for group, (first, *others) in copied.items():
+        rivals = [name for name in (*group.tested, *group.overlaps) if video_of(name) != video_of(first)]
+        rivals = sorted(rivals, key=ranks.__getitem__, reverse=True)[:MAX_RIVAL_FILES]
+        compared = clips[clips["clip_id"].isin([first, *rivals])]
+        pairs = pair_table([row for rival in rivals for row in judge.rows(first, rival)])
+        decided = decided_pairs(run.settings.get("labels", {}).get("file"), compared, compared)
+        items = duplicate_tables(compared, pairs, judge, decided).items
+        kept |= dict.fromkeys((first, *others), items.loc[items["id"] == first, "group"].item())
+    return kept
 
 
-def _groups_with_sizes(tables: Tables) -> dict[str, tuple[str, int]]:
-    """Clip id -> its group, and the number of its duplicates, itself included.
-
-    Duplicates that `vidmem duplicates` keeps because it is in doubt are counted, too: the model was trained on them.
-    Those of its duplicates are not, because a compilation duplicates all its clips.
-    """
-    duplicates = tables.pairs[tables.pairs["relation"] == DUPLICATE]
-    links = both_ways(zip(duplicates["id"], duplicates["other_id"]))
-    groups = dict(zip(tables.items["id"], tables.items["group"]))
-    return {name: (groups[name], 1 + len(linked)) for name, linked in links.items()}
+def _promise(provenance: str) -> tuple[int, int]:
+    """How likely a file is the best of its group, without decoding it: by its bytes, and then by a short name."""
+    about = json.loads(provenance)
+    size = 0
+    if (recording := about.get("recording")) and not recording["part"]:
+        with suppress(OSError):
+            size = os.path.getsize(recording["file"])
+    return size, -len(about.get("file", ""))
 
 
 def _with_image_files(clips: pd.DataFrame, section: dict, footage: Recordings) -> tuple[pd.DataFrame, Recordings]:
@@ -115,16 +120,3 @@ def _with_image_files(clips: pd.DataFrame, section: dict, footage: Recordings) -
                     about[item.clip_id]["recording"] = files[item.clip_id].stated()
     clips = clips.assign(provenance=[json.dumps(about[name]) for name in clips["clip_id"]])
     return clips, lambda names: {name: files.get(name, video) for name, video in footage(names).items()}
-
-
-def _pairs_around(corpus: Corpus, names: Iterable[str], settings: Settings) -> pd.DataFrame:
-    """The related_pairs of some items and of all their duplicates. They hold the groups of these items."""
-    tables = [related_pairs(corpus, [], settings)]
-    seen = set[str]()
-    due = {*names}
-    while due:
-        found = related_pairs(corpus, sorted(due), settings)
-        tables.append(found)
-        seen |= due
-        due = {*found.loc[found["relation"] == DUPLICATE, "other"]} - seen
-    return pd.concat(tables, ignore_index=True)

@@ -189,6 +189,17 @@ def match_row(pair: Pair, frames: Frames, about: Mapping[str, str], metric: str)
     }  # fmt: skip
 
 
+def run_row(run: Run, pair: Pair, metric: str) -> dict:
+    """The match_row of a pair of a run, in which `copies` counts the versions of its training item, as the answer does.
+
+    `has_more` says whether there are untested versions. `copies` is 0 for a single file whose versions nobody has sought.
+    """
+    row = match_row(pair, run.frames, run.models[pair.model], metric)
+    if group := run.matched_sources(pair.model).versions.get(pair.training):
+        return row | {"copies": pair.copies * group.n_files, "has_more": bool(group.untested)}
+    return row | {"copies": pair.copies if pair.copies > 1 else 0}
+
+
 def words_of(pair: Pair, label: str) -> dict:
     """Score and texts that every picture of a match shows."""
     return {

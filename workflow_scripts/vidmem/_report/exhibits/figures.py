@@ -210,7 +210,7 @@ def first_line(row: dict) -> str:
     """First line above a match: model, score, verdict, and how often training saw the clip."""
     found = row.get("found", row["score"] >= row["threshold"])  # frames that align are a match whatever their score
     verdict = "flagged" if found else "below threshold"
-    seen = f"{row['copies']}x in training" if row["copies"] else ""
+    seen = f"{'at least ' * row.get('has_more', False)}{row['copies']}x in training" if row["copies"] else ""
     label = plain_text(row["label"], 40, 1)
     decimals = 3 if abs(row["score"] - row["threshold"]) < 0.005 else 2  # so that 0.50 is not called below 0.5
     return ", ".join(part for part in (label, f"{row['metric']} {row['score']:.{decimals}f} ({verdict})", seen) if part)

@@ -17,7 +17,7 @@ from ..._metrics.motion import CROPPED, VIEWS
 from ..._metrics.motion_rule import MotionRule
 from ..._metrics.registry import metric_of
 from ..._video.frames import fit_frames
-from .best_matches import Pair, best_of_models, best_pairs, frames_around, match_row, words_of
+from .best_matches import Pair, best_of_models, best_pairs, frames_around, run_row, words_of
 from .figures import STYLE, above_each_other, empty_figure, first_line, pair_words, picture_grid, plain_text, strip
 from .regions import panel_rows, region_panel
 from .run import Run
@@ -59,7 +59,7 @@ def best_rows(run: Run, pairs: Mapping[str, list[Pair]], models: Sequence[str], 
         each: matches of a model; None for as many as there is room for.
     """
     label, each = metric_of(run.settings["content"]["metric"]).label, each or max(EACH, CLIPS // max(1, len(models)))
-    return [match_row(pair, run.frames, run.models[model], label) for model in models for pair in pairs[model][:each]]
+    return [run_row(run, pair, label) for model in models for pair in pairs[model][:each]]
 
 
 def borderline_rows(run: Run) -> list[dict]:

@@ -10,7 +10,7 @@ import numpy as np
 import pandas as pd
 
 from ..._search.pairing import MATCHED
-from .best_matches import Pair, best_pairs, match_row
+from .best_matches import Pair, best_pairs, run_row
 from .figures import empty_figure
 from .matches import CLIPS, EACH, gallery, image_panel, motion_panel, motion_row
 from .paper_protocol import RULE, THRESHOLDS, pair_motion
@@ -58,7 +58,7 @@ def _first_of_each(by_model: Sequence[list[Pair]], total: int, fewest: int) -> l
 
 
 def _content_rows(run: Run, pairs: Sequence[Pair]) -> list[dict]:
-    return [match_row(pair, run.frames, run.models[pair.model], "GSSCD") for pair in pairs]
+    return [run_row(run, pair, "GSSCD") for pair in pairs]
 
 
 def _gallery(run: Run, pairs: Sequence[Pair], title: str) -> plt.Figure:

@@ -16,7 +16,7 @@ from ..._metrics.registry import GSSCD, REGIONS, metric_of
 from ..._search.sharpen import aligned_regions
 from ..._video.regions import Box, box_of, cut_region, overlap_of
 from ..region_places import region_place
-from .best_matches import best_pairs, match_row
+from .best_matches import best_pairs, run_row
 from .figures import HELDOUT, STYLE, empty_figure, first_line, pair_words, picture_grid
 from .run import Run
 
@@ -80,7 +80,7 @@ def panel_rows(run: Run, model: str) -> list[dict]:
         region = regions.loc[pair.generated]
         training = run.clip_shards(f"corpus-{about['corpus']}").rows([pair.training]).set_index("clip_id")
         row, place = (
-            match_row(pair, run.frames, about, metric_of(metric).label),
+            run_row(run, pair, metric_of(metric).label),
             region_place(region, training.loc[pair.training], made.loc[pair.generated]),
         )
         row |= {"image": row["training"][pair.training_frame], "seconds": when(place), "found": region["query_first"] >= 0}

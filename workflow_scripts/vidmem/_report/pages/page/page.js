@@ -185,7 +185,7 @@ withData((data) => {
     byId("clips").replaceChildren(...found.slice(0, shown).map((clip) => {
       const item = make("li");
       item.append(make("strong", named(clip.clip_id, placeOf(clip))), make("br"), clip.answer, make("br"));
-      item.append(make("span", [clip.caption, `copies in training: ${clip.copies}`].filter(Boolean).join("; "), "quiet"));
+      item.append(make("span", [clip.caption, clip.copies > 1 && `copies in training: ${clip.copies}`].filter(Boolean).join("; "), "quiet"));
       item.append(...KINDS.flatMap((kind) => nearest(clip, kind)));
       return item;
     }));
