@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
+from functools import cache, partial
 
 import cv2
 import numpy as np
@@ -50,18 +51,19 @@ MIN_SHIFT_GRADIENT = 0.1
 
 def overlay(sample: Image, source: Image) -> Overlay:
     """Register a source to a sample, also mirrored: as whole frames, by keypoints, or as trainers crop and pad."""
-    whole = max(_plain_and_mirrored(sample, source, FRAME, FRAME), key=closeness_of)
+    by_boxes = cache(partial(_plain_and_mirrored, sample, source))  # an overlay keeps what is measured of it
+    whole = max(by_boxes(FRAME, FRAME), key=closeness_of)
     if whole.correlation >= EQUAL_CORRELATION:
         return whole
     best = overlay_by_keypoints(sample, source)
     if best is None or best.inliers < MIN_INLIERS:
         candidates = [whole]
         for geometry in geometries(Thumbnail.of(sample.pixels), Thumbnail.of(source.pixels)):
-            candidates += _plain_and_mirrored(sample, source, geometry.sample, geometry.source)
+            candidates += by_boxes(geometry.sample, geometry.source)
         best = max(candidates, key=closeness_of)
     best = max(best, polish_overlay(best), key=closeness_of)
     if sample.is_tiny and source.is_tiny:  # their few keypoints register them only roughly
-        shifted = max(map(_best_shift, _plain_and_mirrored(sample, source, FRAME, FRAME)), key=closeness_of)
+        shifted = max(map(_best_shift, by_boxes(FRAME, FRAME)), key=closeness_of)
         if shifted.correlation >= MIN_SHIFTED_CORRELATION:
             best = max(best, replace(polish_overlay(polish_overlay(shifted)), matched=best.matched), key=closeness_of)
     return best
