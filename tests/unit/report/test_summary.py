@@ -195,7 +195,7 @@ def test_a_statement_says_what_the_numbers_carry_and_names_stay_text():
     verdict = {"run": "r", "models": {"m": model}, "answer": {"margin": 0.1}, "provenance": provenance}
     config = {"interval": {"level": 0.95}, "gate": {"limits": {"content_share": 0.1}}, "mitigations": {}}
     text = statement_of(verdict, config, {"content": (139, 140), "motion": (0, 0)})
-    assert r"## \[x\](http://y) \<b\>" in text
+    assert r"## \[x\](http\://y) \<b\>" in text
     assert "**The model has memorized content from its training data.** 35 % of the samples are copies." in text
     assert (
         "inconclusive on whether the model has memorized motion from its training data.** There are too few clips to tell."

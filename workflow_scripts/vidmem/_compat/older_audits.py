@@ -38,8 +38,10 @@ UNKNOWN_UNTIL |= dict.fromkeys(("further_images", "tiff_pages"), (0, 5, 0))
 UNKNOWN_UNTIL |= dict.fromkeys(("repeated_arrays", "test_arrays"), (0, 5, 0))
 UNKNOWN_UNTIL["named_arrays"] = (0, 6, 0)  # which knew only some of the names
 UNKNOWN_UNTIL["every_frame"] = (0, 5, 0)
-UNKNOWN_UNTIL |= dict.fromkeys(("failed_downloads", "named_files", "named_maps", "named_prompts", "project_paths"), (0, 6, 0))
+UNKNOWN_UNTIL |= dict.fromkeys(("failed_downloads", "named_files", "named_maps", "project_paths"), (0, 6, 0))
 UNKNOWN_UNTIL |= dict.fromkeys(("array_axes", "images_beside_videos", "latent_shapes", "repeated_videos"), (0, 6, 0))
+UNKNOWN_UNTIL["named_prompts"] = (0, 7, 0)  # which knew only some of the names
+UNKNOWN_UNTIL |= dict.fromkeys(("input_images", "last_frames", "second_forms", "time_first"), (0, 7, 0))
 """Convention -> the last version that did not know it."""
 NOW_READ = re.compile("a table with (files in it|bytes)|a pickle or a dump|an array (of|inside)")
 """Parts of the reasons that releases gave the Parquet files and arrays of a folder which they could not read."""
@@ -126,7 +128,7 @@ def with_other_reading(now: Mapping[str, Any], before: Mapping[str, Any]) -> tup
         kinds |= {"motion": {**kinds["motion"], "share": None}} if still and "motion" in kinds else {}
         unpaired = {} if model["prompts"] in known else {"prompts": None, "replayed": None}
         models[name] = model | kinds | unpaired | {"read_otherwise": True, "parts": parts}
-        if {"tables", "array_formats", "array_axes", "latent_shapes"} & {*marks["training"]}:
+        if {"tables", "array_formats", "array_axes", "latent_shapes", "time_first"} & {*marks["training"]}:
             models[name] |= _without_unread_tables(model)
         if is_cut and (verified := model["content"].get("verified")):
             kinds["content"]["verified"] = verified | {"training": [_with_parts(one, parts) for one in verified["training"]]}
@@ -155,7 +157,7 @@ def without_new_doubts(model: Mapping[str, Any], before: Mapping[str, Any]) -> M
     sides = {side: dict(model["coverage"][side]) for side in ("training", "generated")}
     ignored = dict.fromkeys(sides, 0)
     for side, own in sides.items():
-        doubts = {"named_maps", "array_axes"}.intersection(model.get("read_as", {}).get(side, ()))
+        doubts = {"named_maps", "array_axes", "time_first"}.intersection(model.get("read_as", {}).get(side, ()))
         if any(_was_unknown(mark, side, before) for mark in ("unread_arrays", *doubts)):
             ignored[side] += own.get("n_unread_arrays", 0)
         if not knew_containers:

@@ -23,6 +23,7 @@ MAX_USEFUL_BOUND = 0.9
 """An audit that would only have shown a memorization rate above this cannot vouch for its flagged samples."""
 MIN_STATED_P = 1e-4
 """A smaller p value of the closest copy is not spelled out, because it says more of the assumed tail than of the data."""
+OWN_PROMPTS = "that bound holds if each sample has its own prompt"
 GRID_REMEDY = "State the rows and columns as in --grid 3x4, or --grid none for single samples."
 REVIEW_REMEDY = "Look at these pairs in the report, decide on them there, and run again with --labels."
 
@@ -42,6 +43,7 @@ class Circumstances:
         training_noun: 'video' or 'image'.
         is_content_memorized: whether that is the answer on content, for the answer on motion.
         recall: what the search by this kind finds of the audit's edited copies.
+        has_unknown_prompts: whether samples count as independent because nothing tells their prompts.
     """
 
     why_undefined: str = ""
@@ -54,6 +56,7 @@ class Circumstances:
     training_noun: str = "video"
     is_content_memorized: bool = False
     recall: Recall = NO_SELF_TEST
+    has_unknown_prompts: bool = False
 
 
 class Grounds(NamedTuple):
@@ -343,9 +346,10 @@ def nothing_found(evidence: Evidence, circumstances: Circumstances) -> Grounds:
         if comparison.rate.count and comparison.baseline:
             found += f", against {comparison.baseline.count:,} of {some(comparison.baseline.n, 'real item')}"
             found += ", so that may be chance"
-    reason = f"{found}; {recall.bound_in_words(bound)}"
+    assumed = f"; {OWN_PROMPTS}" * (circumstances.has_unknown_prompts and recall.rules_out(bound))
+    reason = f"{found}; {recall.bound_in_words(bound)}{assumed}"
     if evidence.samples["memorized"].any():
-        reason = f"{found}; {recall.bound_in_words(bound, 'a rate of copies')}. {_too_few_in_words(evidence)}"
+        reason = f"{found}; {recall.bound_in_words(bound, 'a rate of copies')}{assumed}. {_too_few_in_words(evidence)}"
     return Grounds(reason, comparison, bound)
 
 

@@ -135,7 +135,7 @@ class Configuration:
 
 def _key_of(made: Made, states: list) -> str:
     """The clip id is no part of the key: the samples of a prompt are numbered, so a new file may change the ids of others."""
-    given = file_state(Item("", "", "folder", parse_place(made.noted["input"]))) if "input" in made.noted else ""
+    given = [file_state(Item("", "", "folder", parse_place(path))) for path in made.inputs]
     return repr((replace(made, item=replace(made.item, clip_id="")), made.item.read_as, states, given))
 
 

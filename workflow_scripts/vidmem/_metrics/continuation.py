@@ -48,23 +48,31 @@ def shows_input(given: np.ndarray, frame: np.ndarray) -> float:
     return likeness(_warped(given, next(cameras(given, frame[None]))), frame)
 
 
-def beyond_input(sample: np.ndarray, truth: np.ndarray, given: np.ndarray) -> float:
+def _explaining(given: np.ndarray, sample: np.ndarray, truth: np.ndarray) -> Iterator[list[np.ndarray]]:
+    """For each pair of frames, the pictures that the cameras of the sample and of the truth make of a given one."""
+    colours = [np.ones((SIDE, SIDE, 1), np.float32) * colour for colour in np.eye(3, dtype=np.float32)]
+    for warps in zip(cameras(given, sample), cameras(given, truth)):
+        pictures = [given, cv2.GaussianBlur(given, (0, 0), 1.5), *colours]
+        for warp in warps:  # with what a camera uncovers, as one colour or mirrored
+            moved = _warped(given, warp)
+            pictures += [moved, cv2.GaussianBlur(moved, (0, 0), 1.5), _warped(given, warp, cv2.BORDER_REFLECT)]
+            pictures += [_warped(picture, warp, cv2.BORDER_CONSTANT) for picture in (given, *colours)]
+        yield pictures
+
+
+def beyond_input(sample: np.ndarray, truth: np.ndarray, given: np.ndarray, *further: np.ndarray) -> float:
     """Partial correlation of a sample and the truth, given the input; -1..1, and 0 without a frame.
 
     Args:
         sample, truth: small frames at equal times, float32 [T, SIDE, SIDE, 3].
         given: the last small frame that the model was given.
+        further: other small frames that it was given, such as the one to end on.
     """
     if not len(sample):
         return 0.0
-    ones, rests = np.ones((SIDE, SIDE, 1), np.float32), []
-    colours = [ones * colour for colour in np.eye(3, dtype=np.float32)]
-    for made, real, *warps in zip(sample, truth, cameras(given, sample), cameras(given, truth)):
-        explaining = [given, cv2.GaussianBlur(given, (0, 0), 1.5), *colours]
-        for warp in warps:  # with what a camera uncovers, as one colour or mirrored
-            moved = _warped(given, warp)
-            explaining += [moved, cv2.GaussianBlur(moved, (0, 0), 1.5), _warped(given, warp, cv2.BORDER_REFLECT)]
-            explaining += [_warped(picture, warp, cv2.BORDER_CONSTANT) for picture in (given, *colours)]
+    rests = []
+    for made, real, *by_input in zip(sample, truth, *(_explaining(one, sample, truth) for one in (given, *further))):
+        explaining = [picture for pictures in by_input for picture in pictures]
         design, both = (np.stack(own).reshape(len(own), -1).T.astype(np.float64) for own in (explaining, [made, real]))
         rests.append(both - design @ np.linalg.lstsq(design.T @ design, design.T @ both, rcond=1e-10)[0])
     mine, theirs = np.concatenate(rests).T

@@ -10,6 +10,7 @@ from .._base.text import on_one_line, percent, percent_up, sentence, some
 from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, WORDS, cause_of
 from .._decide.evidence import FLAGGED_PROMPTS, MEMORIZED
 from .._decide.recall import RECALL_NOT_MEASURED, Recall
+from .._decide.rules import OWN_PROMPTS
 from .._metrics.registry import KINDS, REGIONS
 from .notes import SAMPLE_LISTS, Model, n_listed
 from .outcome import leading_answer
@@ -128,6 +129,8 @@ def _remarks(model: Model, kinds: Sequence[str]) -> Iterator[str]:
         is_said = kind != "content" and _is_alike_inconclusive(model[kind], model["content"])
         if not is_said and (kind == REGIONS or model[kind]["answer"] == INCONCLUSIVE or not model["n_ok"]):
             yield _further_answer(kind, model[kind])
+    if model["content"]["answer"] == NO_EVIDENCE and OWN_PROMPTS in model["content"]["reason"]:
+        yield sentence(OWN_PROMPTS)
     if model["content"]["answer"] != REPLAYS and any(n_listed([model], key) for key in SAMPLE_LISTS):
         yield "Some samples may be memorized. The report names them for review."
 

@@ -17,6 +17,7 @@ from .._config.audit import CALIBRATED, is_prompted
 from .._config.coverage import has_only_pairs
 from .._decide.answers import REPLAYS, UNDEFINED, AnswerRule, Floor, lacking_parts
 from .._decide.evidence import Evidence, Rate
+from .._decide.prompts import has_unknown_prompts
 from .._decide.recall import NO_SELF_TEST, Recall
 from .._decide.rules import Answer, Circumstances, above_benchmark, answer
 from .._decide.table import at_threshold
@@ -203,6 +204,7 @@ def _circumstances(evidence: Evidence, results: ModelResults) -> Circumstances:
         benchmark=_benchmark(evidence.kind, results),
         training_noun="image" if results.counts.has_only_stills else "video",
         recall=_recall(evidence, results, _definition(evidence.kind, results).get("threshold")),
+        has_unknown_prompts=has_unknown_prompts(results.clips),
     )
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
-from functools import cached_property
+from functools import cached_property, partial
 from itertools import product
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -17,6 +17,7 @@ from .._datasets.items.item import Item, Place
 from .._datasets.layouts import LAYOUTS
 from .._datasets.reading import wanted_of
 from .._datasets.recording import Recording
+from .._datasets.samples.inputs import INPUT, LAST_INPUT
 from .._metrics.continuation import SIDE, beyond_input, shows_input, small
 from .._video.crops import WHOLE, Box, View, find_view, likeness
 from ..errors import ClipError, VidmemError
@@ -52,6 +53,13 @@ def _read(video: Recording, first: int, last: int, fitted: bool) -> list[np.ndar
     return frames
 
 
+def _read_backwards(video: Recording, first: int, last: int) -> list[np.ndarray]:
+    """Uncropped frames of a range that is counted from the video's end. A frame behind its real end repeats the last one."""
+    start, stop = max(0, video.frames - last), video.frames - max(0, first)
+    frames = _read(video, start, stop, fitted=False)
+    return frames[-1:] * (stop - start - len(frames)) + frames[::-1]
+
+
 @dataclass
 class ConditionedSample:
     """A sample with its input.
@@ -61,6 +69,8 @@ class ConditionedSample:
         n_given: frames of the input.
         starts: the places of its first generated frame that are possible, the likeliest first.
         of_target: whether the input is the beginning of its target. The model then ran here, and saw fitted frames.
+        is_backwards: whether the input is the frame to end on. All videos are then read from their ends.
+        other_end: the frame at its other end, if the model was given that one, too.
     """
 
     video: Recording
@@ -69,6 +79,11 @@ class ConditionedSample:
     n_given: int
     starts: tuple[int, ...]
     of_target: bool
+    is_backwards: bool = False
+    other_end: np.ndarray | None = None
+
+    def _read(self, video: Recording, first: int, last: int) -> list[np.ndarray]:
+        return _read_backwards(video, first, last) if self.is_backwards else _read(video, first, last, self.of_target)
 
     def of_own(self, target: Recording) -> float:
         """The score against its target, 0..1."""
@@ -87,9 +102,11 @@ class ConditionedSample:
             frame, theirs: the frames of the sample and of the clip that match best.
             speed: seconds of the clip for a second of the sample, if the search has aligned them.
         """
+        if self.is_backwards:
+            frame, theirs = max(0, self.video.frames - 1 - frame), max(0, reference.frames - 1 - theirs)
         reach = 2 * max(len(self.frames), frame)
         origin = self._origin(reference, theirs - reach, theirs + reach, theirs - frame + self.starts[0] - 1)
-        if origin.view.likeness >= RELATED or self._shows_input(frame):
+        if origin.view.likeness >= RELATED or self.shows_input(frame):
             return self._beyond(reference, origin, speed)
         return 1.0
 
@@ -98,15 +115,16 @@ class ConditionedSample:
         """Where its frames lie in its input."""
         return find_view(self.given, self.frames[np.clip(self.starts[0] - 1, 0, len(self.frames) - 1)]).box
 
-    def _shows_input(self, number: int) -> bool:
-        (frame,) = _read(self.video, number, number + 1, self.of_target)
+    def shows_input(self, number: int) -> bool:
+        """Whether a frame, counted in its direction, shows the scene of its input."""
+        (frame,) = self._read(self.video, number, number + 1)
         moved = shows_input(small([self.given], self._box)[0], small([frame])[0])
         return moved >= RELATED or find_view(self.given, frame).likeness >= NEARLY_THE_INPUT
 
     def _origin(self, truth: Recording, first: int, last: int, expected: int) -> Origin:
         """Find the input in a range of frames. Its crop is sought in the first frame and in the expected one."""
         first = max(0, first)
-        frames = _read(truth, first, last, self.of_target)
+        frames = self._read(truth, first, last)
         if not frames:
             return Origin(first, View(WHOLE, 0.0))
         probed = {0, int(np.clip(expected - first, 0, len(frames) - 1))}
@@ -127,7 +145,7 @@ class ConditionedSample:
         has_more_frames = truth.fps and truth.held is None and not LAYOUTS[truth.kind].recorded
         if has_more_frames and not self.of_target and origin.view.likeness >= NEARLY_THE_INPUT:
             truth = replace(truth, fps=FINER * truth.fps, frames=FINER * truth.frames, offset=FINER * truth.offset)
-            middle = FINER * origin.frame
+            middle = FINER * origin.frame + (FINER - 1) * self.is_backwards
             origin = self._origin(truth, middle - FINER + 1, middle + FINER, middle)
             steps = {FINER * step for step in steps}
 
@@ -135,37 +153,50 @@ class ConditionedSample:
         if not shared.area:
             return 0.0
         last = origin.frame + 2 + round(len(self.frames) * max(steps))
-        after = small(_read(truth, origin.frame + 1, last, self.of_target), shared.within(origin.view.box))
+        after = small(self._read(truth, origin.frame + 1, last), shared.within(origin.view.box))
         frames = small(self.frames, shared.within(self._box))
         given = small([self.given], shared)[0]
+        further = [] if self.other_end is None else small([self.other_end], shared.within(self._box))
         scores = [0.0]
         for start, step in product(self.starts, steps):
             own = np.arange(max(0, start), len(frames))
             theirs = np.rint((own - start + 1) * step).astype(int) - 1
             known = (theirs >= 0) & (theirs < len(after))
-            scores.append(beyond_input(frames[own[known]], after[theirs[known]], given))
+            scores.append(beyond_input(frames[own[known]], after[theirs[known]], given, *further))
         return max(scores)
 
 
-def conditioned_sample(
+def conditioned_samples(
     provenance: str, video: Recording, target: Recording | None, corpus: Mapping[str, Any]
-) -> ConditionedSample:
-    """A sample with the input that its provenance names. Raises VidmemError if that cannot be read."""
+) -> list[ConditionedSample]:
+    """A sample with each input that its provenance names, the start first. Raises VidmemError if one cannot be read."""
     about = json.loads(provenance)
     if about.get("first_frame") and target:
         count = about.get("given_frames", 1)
         start = count - about.get("drop_frames", 0)
         frames = _read(video, 0, COMPARED + max(0, start), fitted=True)
-        return ConditionedSample(video, frames, _read(target, count - 1, count, fitted=True)[0], count, (start,), True)
+        return [ConditionedSample(video, frames, _read(target, count - 1, count, fitted=True)[0], count, (start,), True)]
 
+    samples = [_with_input(video, about[key], corpus, key == LAST_INPUT) for key in (INPUT, LAST_INPUT) if about.get(key)]
+    if len(samples) == 2:
+        start, end = samples
+        if not end.shows_input(0):  # only the first seconds of the sample were read
+            return [start]
+        # A sample that only fades from one to the other resembles the truth beyond either of them.
+        start.other_end, end.other_end = end.frames[0], start.frames[0]
+    return samples
+
+
+def _with_input(video: Recording, path: str, corpus: Mapping[str, Any], is_backwards: bool) -> ConditionedSample:
+    read = _read_backwards if is_backwards else partial(_read, fitted=False)
     wanted = wanted_of(dict(corpus), {"fps": video.fps or 8, "fit": "stretch"})
     try:
-        given = _read(Recording.of_item(Item("", "", "folder", Place(about["input"])), wanted), 0, SEARCHED, fitted=False)
+        given = _read(Recording.of_item(Item("", "", "folder", Place(path)), wanted), 0, SEARCHED, fitted=False)
     except ClipError as error:
-        name = Path(about["input"]).name
-        raise VidmemError("an image or a video as input", error.reason, name, "save or copy it again") from error
-    frames = _read(video, 0, COMPARED + len(given), fitted=False)
+        raise VidmemError("an image or a video as input", error.reason, Path(path).name, "save or copy it again") from error
+    given = given[::-1] if is_backwards else given
+    frames = read(video, 0, COMPARED + len(given))
     # A file may begin with its input, or after it.
     is_like_first = find_view(given[0], frames[0]).likeness >= find_view(given[-1], frames[0]).likeness - 0.01
     starts = (len(given), 0) if is_like_first and len(frames) > len(given) else (0, len(given))
-    return ConditionedSample(video, frames, given[-1], len(given), starts, False)
+    return ConditionedSample(video, frames, given[-1], len(given), starts, False, is_backwards)

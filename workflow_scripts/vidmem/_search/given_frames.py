@@ -16,10 +16,11 @@ from .._datasets.at_model_size import sources_at
 from .._datasets.clip_frames import Frames
 from .._datasets.recording import Recording
 from .._datasets.samples.first_frames import MIN_LIKENESS
+from .._datasets.samples.inputs import INPUT, LAST_INPUT
 from .._extract.clip_features import ClipFeatures
 from .._metrics.registry import CONTINUATION, OWN
 from .._video.resizing import SOURCE_FRAME, has_aspect_of
-from .conditioned_sample import ConditionedSample, conditioned_sample
+from .conditioned_sample import ConditionedSample, conditioned_samples
 from .held_out_inputs import HeldOutNames
 
 BEYOND = 0.5
@@ -33,7 +34,7 @@ READ_SIDE = 128
 def is_conditioned(provenance: str) -> bool:
     """Whether a sample was made from an image or a video."""
     about = json.loads(provenance)
-    return bool(about.get("first_frame") or about.get("input"))
+    return bool(about.get("first_frame") or about.get(INPUT) or about.get(LAST_INPUT))
 
 
 def beyond_inputs(
@@ -68,18 +69,19 @@ def beyond_inputs(
         real = {one: sources[one] for one in needed & sources.keys() if json.loads(clip.provenance).get(SOURCE_FRAME)}
         real |= frames.recordings(f"corpus-{name}", needed - real.keys())
         video, target = frames.recordings(clip.set, [clip.clip_id])[clip.clip_id], real.get(clip.target)
-        sample = conditioned_sample(clip.provenance, video, target, corpus)
+        ends = conditioned_samples(clip.provenance, video, target, corpus)
+        sample = ends[0]
         target_id = clip.target
         if not target_id and (named := known.intersection(held_out.named_by_input(clip.provenance))):
             namesakes = frames.recordings(f"corpus-{name}", named)
             target_id = video_started_from(sample, namesakes)
             target = namesakes.get(target_id)
-        caps[clip.clip_id, target_id] = own = sample.of_own(target) if target else np.nan
-        rows.append({"query": clip.clip_id, "reference": target_id, "score": own, "query_frame": max(0, sample.starts[0])})
+        caps[clip.clip_id, target_id] = own = min(end.of_own(target) for end in ends) if target else np.nan
+        start = 0 if sample.is_backwards else max(0, sample.starts[0])
+        rows.append({"query": clip.clip_id, "reference": target_id, "score": own, "query_frame": start})
         for one in others.itertuples():
-            caps[clip.clip_id, one.reference] = sample.of_other(
-                real[one.reference], one.query_frame, one.reference_frame, speeds.get((clip.clip_id, one.reference))
-            )
+            match = real[one.reference], one.query_frame, one.reference_frame, speeds.get((clip.clip_id, one.reference))
+            caps[clip.clip_id, one.reference] = min(end.of_other(*match) for end in ends)
     capped = [_capped(table, caps) for table in tables]
     blank = dict.fromkeys(("natural", "preset", "view", "query_box", "reference_box"), "") | {"search": "pair", "given": False}
     own_rows = pd.DataFrame(rows).assign(metric=CONTINUATION, rank=1, reference_frame=-1, **blank)

@@ -10,6 +10,7 @@ from PIL import Image
 from long_videos import write
 from vidmem._datasets.samples.inputs import may_have_inputs
 from vidmem._datasets.samples.listing import digest_made, list_made
+from vidmem._datasets.trainers.saved_inputs import images_of_jobs
 from vidmem._workflow.setup.inventory import inventory
 from vidmem.errors import VidmemError
 
@@ -132,3 +133,41 @@ def test_the_row_of_a_deleted_sample_does_not_pass_to_another_folder(folder, pla
     (folder / "step500").mkdir()
     (folder / place / "metadata.csv").write_text(f"file_name,input\n{listed},{folder}/first/cat.jpg")
     assert inputs_of(folder)["step250/c.mp4"] == expected
+
+
+def ends_of(folder, **keys):
+    made = list_made("m", model_of(folder, **keys))
+    return {one.file: [path.rpartition("/")[2] for path in one.inputs] for one in made}
+
+
+@pytest.mark.parametrize("column", ["last_frame", "End Image", "last_image_path"])
+def test_metadata_and_lists_name_the_frame_to_end_on(folder, column):
+    save(folder / "first/dog.png", scene(1))
+    rows = "a.mp4,first/cat.jpg,first/dog.png\nb.mp4,,first/dog.png\n"
+    (folder / "metadata.csv").write_text(f"file_name,input,{column}\n{rows}")
+    expected = {"a.mp4": ["cat.jpg", "dog.png"], "b.mp4": ["dog.png"]}
+    assert ends_of(folder) == ends_of(folder / "metadata.csv") == expected
+
+
+def test_a_given_image_that_no_sample_starts_from_may_be_one_to_end_on(folder):
+    write(folder / "a.mp4", np.stack([scene(0)] * 2 + [scene(2)] * 2))
+    write(folder / "b.mp4", np.stack([scene(1)] * 2 + [scene(0)] * 2))
+    save(folder / "first/end.png", scene(2))
+    assert ends_of(folder, first_frames=str(folder / "first")) == {"a.mp4": ["cat.jpg", "end.png"], "b.mp4": []}
+
+
+def test_an_image_whose_name_videos_continue_is_their_input(tmp_path):
+    for name, seed in {"job_7.png": 0, "job_7_19.mp4": 1, "job_8.png": 2, "job_80.mp4": 3}.items():
+        save(tmp_path / name, scene(seed))
+    assert may_have_inputs(model_of(tmp_path))
+    assert not images_of_jobs(["step_100.png", "step_100_0.mp4"])
+    assert inputs_of(tmp_path) == {"job_7_19.mp4": "job_7.png", "job_8.png": "", "job_80.mp4": ""}
+    assert set(inputs_of(tmp_path, include=["job_7.png"]).values()) == {""}
+
+
+def test_a_last_frame_that_is_missing_is_told_in_its_row(folder):
+    (folder / "metadata.csv").write_text("file_name,last_frame\na.mp4,/elsewhere/end.png\n")
+    for path in (folder, folder / "metadata.csv"):
+        made = list_made("m", model_of(path))[0]
+        assert not made.inputs
+        assert "end.png does not exist" in made.item.noticed

@@ -29,6 +29,8 @@ from .layout import (
     shows_pictures,
     stated_layout,
     what_axis_shows,
+    what_first_axis_shows,
+    with_time_first,
 )
 from .other_data import (
     Setting,
@@ -59,6 +61,7 @@ class Batch(NamedTuple):
         form: its axes and the shape of a frame. The arrays of a set that share it are read alike.
         is_stated: whether the user has stated its axes.
         shows, doubt: what its own values say of its items, and why its channels may be none.
+        time_doubt: why its first axis may be time. Its items are read all the same.
     """
 
     key: str
@@ -71,6 +74,7 @@ class Batch(NamedTuple):
     is_stated: bool
     shows: Shows = Shows.NOTHING
     doubt: str = ""
+    time_doubt: str = ""
 
 
 class Survey(NamedTuple):
@@ -144,7 +148,14 @@ def _batch(key: str, stored: StoredArray, layout: Layout, setting: Setting, is_s
         return batch
     may_be_frames = frames == 1 < items and layout.shape[layout.axes.index("N")] > 1
     shows = what_axis_shows(array, layout, "N") if may_be_frames else Shows.IMAGES
-    return batch._replace(shows=shows, doubt=_doubt(stored, layout))
+    return batch._replace(shows=shows, doubt=_doubt(stored, layout), time_doubt=_time_doubt(stored, layout))
+
+
+def _time_doubt(stored: StoredArray, layout: Layout) -> str:
+    if what_first_axis_shows(stored.read(), layout) != Shows.PERHAPS_FRAMES:
+        return ""
+    choice = f"--axes {with_time_first(layout).axes} reads it so, and --axes {layout.axes} as now"
+    return f"an array of shape {stored.shape}, whose first axis may be time: {choice}"
 
 
 def _doubt(stored: StoredArray, layout: Layout) -> str:

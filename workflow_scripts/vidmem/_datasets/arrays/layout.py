@@ -24,6 +24,12 @@ UNRELATED = 0.7
 """Unrelated photographs differ by more than this share of what any two of their pixels do."""
 ALIKE = 0.4
 """The same for images of one kind, such as digits. Unlike frames, consecutive ones differ as much as any two do."""
+CLOSER = 0.75
+"""Consecutive frames differ by less than this share of what the frames of two videos do."""
+DRIFTING = 0.85
+"""They also differ by less than this share of what frames do that lie further apart. Samples of one class do not."""
+JUMP = 3
+"""No step between two frames is more than so many times the usual one."""
 ROUGH_SIDE = 64
 """Up to this side, the image of a texture may not be smooth."""
 
@@ -110,9 +116,50 @@ def find_layout(stored: StoredArray, sequences: str) -> Layout | None:
         layout = Layout(f"N{layout.axes[1:]}", shape)
     # The Python calls store a video as a batch of one, and forbid guesses.
     is_stated = sequences == "always" or (sequences == "never" and layout.size("N") == 1)
+    if sequences != "never" and what_first_axis_shows(stored.read(), layout) == Shows.FRAMES:
+        return with_time_first(layout)
     if layout.size("T") > 1 and not is_stated and what_axis_shows(stored.read(), layout, "T") == Shows.IMAGES:
         return Layout(layout.axes.replace("T", "N"), shape)
     return layout
+
+
+def with_time_first(layout: Layout) -> Layout:
+    """A layout of videos, or of a stack of batches, in which the first axis counts frames and the other one videos."""
+    return Layout("T" + layout.axes[1:].replace("T", "N"), layout.shape)
+
+
+def what_first_axis_shows(array: np.ndarray, layout: Layout) -> Shows:
+    """Whether the first of two axes of items is time, as in Moving MNIST: FRAMES, PERHAPS_FRAMES, or else NOTHING.
+
+    Along time, neighbours are more alike than along the other axis, and more alike than images that lie further apart.
+    If the other axis drifts, that one is time, however alike the videos are.
+    """
+    axes = [place for place, letter in enumerate(layout.axes) if letter in "NT"]
+    if len(axes) < 2 or layout.axes[0] != "N" or layout.shape[0] < 2 or layout.shape[axes[1]] < 2:
+        return Shows.NOTHING
+    first, second = (np.moveaxis(_corner(array, layout), axis, -1) for axis in axes)
+    near = difference(first)
+    if not 0 < near < CLOSER * difference(second) or _drifts(second) or not shows_pictures(array, layout):
+        return Shows.NOTHING
+    if _drifts(first):
+        return Shows.FRAMES
+    return Shows.PERHAPS_FRAMES if near < ALIKE * difference(second) else Shows.NOTHING
+
+
+def _drifts(lines: np.ndarray) -> bool:
+    """Whether images along the last axis change steadily. Groups of alike samples change in a jump."""
+    length = lines.shape[-1]
+    if length < FEWEST_GREY_FRAMES - 1:
+        return False
+    steps = np.abs(np.diff(lines)).reshape(-1, length - 1).mean(axis=0)
+    return bool(steps.max() <= JUMP * np.median(steps)) and difference(lines) < DRIFTING * difference(lines, length // 2 + 1)
+
+
+def _corner(array: np.ndarray, layout: Layout) -> np.ndarray:
+    """The first images along each axis of a stored array, with at most 32 pixels a side."""
+    step = -(-max(layout.size("H"), layout.size("W")) // 32)
+    index = tuple(slice(None, None, step) if axis in "HW" else slice(8) for axis in layout.axes)
+    return numbers(array.reshape(layout.shape)[index])
 
 
 def shows_pictures(array: np.ndarray, layout: Layout) -> bool:
@@ -171,9 +218,7 @@ def _has_items_last(array: np.ndarray) -> bool:
 
 def what_axis_shows(array: np.ndarray, layout: Layout, letter: str) -> Shows:
     """Whether the images along an axis are unrelated, or as alike as frames are."""
-    step = -(-max(layout.size("H"), layout.size("W")) // 32)
-    index = tuple(slice(None, None, step) if axis in "HW" else slice(8) for axis in layout.axes)
-    lines = np.moveaxis(numbers(array.reshape(layout.shape)[index]), layout.axes.index(letter), -1)
+    lines = np.moveaxis(_corner(array, layout), layout.axes.index(letter), -1)
     contrast = any_difference(lines.ravel())
     least = np.clip(0.9 * any_difference(lines), ALIKE * contrast, UNRELATED * contrast)
     if difference(lines) > least and shows_pictures(array, layout):

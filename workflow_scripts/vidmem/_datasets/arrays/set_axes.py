@@ -8,7 +8,9 @@ from enum import IntEnum, auto
 SET_AXES = "array_axes"
 UNCERTAIN_AXES = "uncertain_axes"
 """Marks in Item.read_as: of an array whose axes are not those that it suggests alone, and of one whose axes are in doubt."""
-AXES_HINT = "state the axes with --axes, such as NHWC for images, THWC for a video or NTHW for grey videos"
+TIME_FIRST = "time_first"
+"""Mark in Item.read_as of an array whose first axis counts, or may count, the frames of the videos along its second."""
+AXES_HINT = "state the axes with --axes, such as NHWC for images, THWC for a video, and NTHW or TNHW for grey videos"
 MIN_VIDEO_SHARE = 0.25
 """Images hardly ever continue each other by chance, while the frames of a sample often flicker too much to do so."""
 

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from ...errors import ClipError
 from ..arrays.containers.signatures import may_be_container
 from ..arrays.hints import CACHE_FOLDER, WEIGHT_SHARD, is_damaged_other_data, words_of
-from ..arrays.set_axes import SET_AXES, UNCERTAIN_AXES, Shows, are_videos
+from ..arrays.set_axes import SET_AXES, TIME_FIRST, UNCERTAIN_AXES, Shows, are_videos
 from ..items.guesses import Guesses, spread
 from ..items.item import IMAGE_SUFFIXES, UNREAD, UNREAD_ARRAYS, Item, Place
 from ..items.places import ARRAY, parse_part, part_text
@@ -288,6 +288,9 @@ class ArrayFiles:
                 marks.add(SET_AXES * bool(one.batch.doubt))
             else:
                 yield from self._of_batch(one, caption, make, was_opened and one.batch.is_usual)
+                if one.batch.time_doubt and self._source["sequences"] != "never":
+                    about = {"problem": f"{UNREAD}: {one.batch.time_doubt}", "split": one.role.split}
+                    yield make(f"{one.name} (as videos)", file, Caption(), "unread_files", UNREAD_ARRAYS, TIME_FIRST, **about)
         if unread:
             key, why = next(iter(unread.items()))
             if any(one.batch.key not in unread for one in self.listed.get(path, ())):
@@ -305,6 +308,8 @@ class ArrayFiles:
         marks += [*one.role.marks, *one.values.read_as, one.mark]
         if batch.layout and batch.layout[0] in ("NTHW", "NNHW") and batch.layout[1][0] == 4:  # 0.6.0 took them for channels
             marks.append(SET_AXES)
+        if batch.layout and batch.layout[0][0] == "T" and not batch.is_stated:
+            marks.append(TIME_FIRST)
         rate = rate_of(self._source, batch.items if how else batch.frames, 1, how or SMOOTH) if how or batch.frames > 1 else 0
         caption = caption._replace(noticed="; ".join(filter(None, (caption.noticed, "" if rate else one.values.noticed))))
         prompts = prompts_in(one.file, batch.items) if self._source["captions"] == "sidecar" and not how else []

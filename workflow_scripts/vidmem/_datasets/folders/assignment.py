@@ -10,12 +10,23 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from pathlib import Path
 
 from ..items.guesses import Guesses
-from ..roles.reasons import GIVEN, HIDDEN, LEFTOVER, MASK, NAMED_ARRAYS, NAMED_FILES, SAVED_INPUT, TEST_TABLES, Assigned
+from ..roles.reasons import (
+    GIVEN,
+    HIDDEN,
+    INPUT_IMAGES,
+    LEFTOVER,
+    MASK,
+    NAMED_ARRAYS,
+    NAMED_FILES,
+    SAVED_INPUT,
+    TEST_TABLES,
+    Assigned,
+)
 from ..roles.sides import Entry, sides_of
 from ..roles.vocabulary import Says, hub_split
 from ..trainers.name_parts import NameParts
 from ..trainers.sample_names import read_paths
-from ..trainers.saved_inputs import FREELY_NAMED, is_training_batch, saved_first_frames, saved_inputs
+from ..trainers.saved_inputs import FREELY_NAMED, images_of_jobs, is_training_batch, saved_first_frames, saved_inputs
 from .masks import masks_among
 from .previews import previews_among
 from .tree import Tree, is_hidden, matcher
@@ -73,6 +84,7 @@ class Roles:
         self._leave_out(filter(is_training_batch, self._files), SAVED_INPUT, NAMED_FILES)
         self.of_trainer = read_paths([*self.read_files(), *self._logged])
         self._leave_out(saved_first_frames(self.of_trainer).values(), GIVEN, NAMED_FILES)
+        self._leave_out(images_of_jobs(self.read_files()).values(), GIVEN, INPUT_IMAGES)
         self._leave_out((name for name, parts in self.of_trainer.items() if parts.is_input), SAVED_INPUT, "named_inputs")
         self._leave_out(saved_inputs(self.of_trainer), SAVED_INPUT)
 

@@ -10,10 +10,11 @@ from typing import Any
 import cv2
 import numpy as np
 
-from ..._base.machine.faults import raise_if_machine_fault
+from ..._base.machine.faults import raise_if_machine_fault, suppress_file_faults
 from ..._video.decode import Painter, is_picture, read_image
 from ..._video.files import LOADING, File, check_file, open_content, state_of
-from ..._video.images import USUAL, Look
+from ..._video.images import USUAL, Look, open_picture
+from ..._video.reader import Video
 from ..._video.reels import Reel, digest_of, open_footage
 from ..._video.tiff_extraction import page_file
 from ..._video.tiff_pages import Page
@@ -180,12 +181,35 @@ def all_frames(place: Place) -> Iterator[np.ndarray | None]:
 
 
 def thumbnails(place: Place, moments: Sequence[float] = (0.0,)) -> list[np.ndarray]:
-    """The same at fractions of a video's length, so that its frame rate does not matter, as uint8 [16, 16, 3]."""
+    """What frames_at gives, as uint8 [16, 16, 3]."""
+    return frames_at(place, moments, lambda frame: cv2.resize(frame, (16, 16), interpolation=cv2.INTER_AREA))
+
+
+def frames_at(place: Place, moments: Sequence[float], keep: Callable[[np.ndarray], np.ndarray]) -> list[np.ndarray]:
+    """What `keep` makes of an image, or of a video's frames at fractions of its length; [] if it cannot be read."""
 
     def times(length: float) -> list[float]:
         return [min(length * moment, max(0.0, length - 0.005)) for moment in moments]
 
-    return _decoded(place, times, USUAL, lambda frame: cv2.resize(frame, (16, 16), interpolation=cv2.INTER_AREA))
+    return _decoded(place, times, USUAL, keep)
+
+
+def extent_at(place: Place) -> tuple[int, ...]:
+    """Height, width and about the number of frames, from the header where there is one; () if it cannot be read."""
+    with suppress_file_faults(Exception):  # decoders may raise anything on a damaged file
+        content = content_at(place)
+        if isinstance(content, np.ndarray):
+            return *content.shape[1:3], 1
+        if not isinstance(content, Reel) and is_picture(content, names_image(place)):
+            with open_picture(content) as image:
+                return image.height, image.width, 1
+        with open_footage(content) as video:
+            shown, following = next(video.shown_at([0.0]))
+            seconds = following - shown.start
+            if isinstance(video, Video) and video.stream.average_rate:
+                seconds = 1 / float(video.stream.average_rate)
+            return shown.frame.height, shown.frame.width, max(1, round((video.length or 0.0) / seconds))
+    return ()
 
 
 def look_alike(one: Sequence[np.ndarray], other: Sequence[np.ndarray]) -> bool:

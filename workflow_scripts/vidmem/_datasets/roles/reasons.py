@@ -18,6 +18,7 @@ MASK = "the mask of another file"
 LEFTOVER = "a frame that LeRobot left behind when it saved its episode"
 PREVIEW = "the preview of"
 STORED_TWICE = "stored twice"
+SECOND_FORM = "a second form of"
 SAVED_INPUT = "an input that a trainer saved beside its samples"
 GIVEN = "the input of a sample"
 OTHER_SIDE = "an array of another side"
@@ -31,6 +32,7 @@ TEST_TABLES = "test_tables"
 NAMED_ARRAYS = "named_arrays"
 NAMED_FILES = "named_files"
 NAMED_MAPS = "named_maps"
+INPUT_IMAGES = "input_images"
 LATENT_SHAPES = "latent_shapes"
 HIDDEN_ARRAYS = "hidden_arrays"
 ASSUMED_PREVIEWS = "assumed_previews"
@@ -71,6 +73,7 @@ BY_PROBLEM = {
     GIVEN: Reason(Role.GIVEN, "the input of a sample", is_named=True),
     PREVIEW: Reason(Role.SECOND_FORM, "a frame of the video of the same name"),
     STORED_TWICE: Reason(Role.SECOND_FORM, "the same pixels as other items"),
+    SECOND_FORM: Reason(Role.SECOND_FORM, "another sample again: in a grid, rescaled, interpolated or in part", is_named=True),
     LEFTOVER: Reason(Role.SECOND_FORM, "left behind by LeRobot when it saved an episode"),
     SAMPLES_BESIDE_REAL: Reason(Role.OTHER_DATA, "named as samples", is_named=True),
     TRAINING_BESIDE_TEST: Reason(Role.OTHER_DATA, "named as training data", is_named=True),

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import os
 from collections import defaultdict
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from functools import cached_property
 from itertools import product
 from pathlib import Path, PurePosixPath
@@ -20,7 +20,7 @@ from ...errors import VidmemError
 from ..folders.caption_lists import key_of
 from ..folders.tree import is_hidden
 from ..items.guesses import Guesses
-from ..items.item import IMAGE_SUFFIXES, Item, Place
+from ..items.item import IMAGE_SUFFIXES, Item, Place, names_image
 from ..items.places import files_of
 
 if TYPE_CHECKING:
@@ -88,6 +88,14 @@ class FirstFrames:
         shown = guesses.of(question, files_of(*item.place)[:1], lambda: self._shown_by(item))
         return self.images[shown] if shown else None
 
+    def at_end_of(self, item: Item, taken: Collection[str], guesses: Guesses) -> Path | None:
+        """The image that the last frame of a video shows, unless its path is `taken` as the input of some sample."""
+        if names_image(item.place) or all(str(path) in taken for path in self.images.values()):
+            return None
+        question = f"end {self._state} {item.place.part} {item.crop}"
+        shown = guesses.of(question, files_of(*item.place)[:1], lambda: self._shown_by(item, moment=1.0))
+        return self.images[shown] if shown and str(self.images[shown]) not in taken else None
+
     def with_name(self, name: str) -> Path | None:
         """The only image with the path or the name of a file: a/cat.mp4 has a/cat.png, cat.png or cat.mp4.png."""
         path = PurePosixPath(name)
@@ -102,13 +110,13 @@ class FirstFrames:
         """A digest that changes with any of the images."""
         return hash_text(*(ascii((name, os.path.isfile(path) and state_of(path))) for name, path in self.images.items()))
 
-    def _shown_by(self, item: Item) -> str:
-        """The name of the image that the first frame of a sample shows, perhaps cropped or stretched; '' for none."""
+    def _shown_by(self, item: Item, moment: float = 0.0) -> str:
+        """The name of the image that a sample shows at a fraction of its length, perhaps cropped or stretched; '' for none."""
         from ..._video.crops import find_view
         from ..._video.frames import crop_fraction
-        from ..folders.contents import glimpses
+        from ..folders.contents import frames_at
 
-        frames = glimpses(item.place)
+        frames = frames_at(item.place, [moment], lambda frame: frame)
         if not frames:
             return ""
         frame = _shrunk(crop_fraction(frames[0][None], item.crop)[0] if item.crop else frames[0])

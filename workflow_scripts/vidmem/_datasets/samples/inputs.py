@@ -1,4 +1,4 @@
-"""The inputs of samples: the images or videos that a model was given to start from.
+"""The inputs of samples: the images or videos that a model was given to start from, and the images to end on.
 
 A folder of samples names them in its metadata, or the key `first_frames` names a folder of them.
 This module uses the standard library only, until a file has to be opened.
@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import os
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path, PurePosixPath
 from typing import Any, NamedTuple
@@ -21,7 +21,7 @@ from ..folders.named_files import walk_source
 from ..folders.tree import is_hidden, matcher
 from ..items.guesses import Guesses
 from ..items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, Place
-from ..trainers.saved_inputs import saved_first_frames
+from ..trainers.saved_inputs import images_of_jobs, saved_first_frames
 from .first_frames import OPTION, FirstFrames
 
 SAMPLE_COLUMN = f"file_name|video_file_name|video|video_path|video_file|path|filename|file|output|output_path|{FILES}"
@@ -34,6 +34,22 @@ INPUT_NAMES = (
 )  # fmt: skip
 INPUT_COLUMNS = [name + ending for name in INPUT_NAMES for ending in ("", "_path", "_file", "_file_name")]
 """Names of the columns of inputs. In each row, the first one that is filled counts."""
+LAST_NAMES = (
+    "last_input",
+    "last_frame",
+    "last_frame_image",
+    "last_image",
+    "end_frame",
+    "end_image",
+    "final_frame",
+    "tail_image",
+)
+LAST_COLUMNS = [name + ending for name in LAST_NAMES for ending in ("", "_path", "_file", "_file_name")]
+"""The same for the image that a sample ends on."""
+INPUT, LAST_INPUT = "input", "last_input"
+"""The keys of both in the provenance of a sample."""
+LAST_FRAMES = "last_frames"
+"""Mark in Item.read_as of a sample with a LAST_INPUT."""
 
 
 class _Row(NamedTuple):
@@ -44,6 +60,7 @@ class _Row(NamedTuple):
     sample: str
     given: str
     is_explicit: bool  # whether its column can only mean an input
+    key: str  # INPUT or LAST_INPUT
 
     @property
     def where(self) -> str:
@@ -66,7 +83,7 @@ def may_have_inputs(model: Mapping[str, Any]) -> bool:
         if "first_frames" in model or os.path.isfile(model["path"]):
             return True
         files = _visible_files(model)
-        return any(_metadata_rows(files)) or bool(saved_first_frames(files))
+        return any(_metadata_rows(files)) or bool(_saved_inputs(files))
     except VidmemError:  # the checks before the first job say what is wrong
         return True
 
@@ -83,9 +100,7 @@ class Inputs:
         self._first_frames = FirstFrames(model) if "first_frames" in model else None
         visible = _visible_files(model)
         is_included = matcher(pattern for pattern in model.get("include", ()) if pattern != "*")
-        self._saved = {
-            sample: visible[image] for sample, image in saved_first_frames(visible).items() if not is_included(image)
-        }
+        self._saved = {sample: visible[image] for sample, image in _saved_inputs(visible).items() if not is_included(image)}
         rows = list(_metadata_rows(visible))
         self._rows = defaultdict[str, list[_Row]](list)
         for row in rows:
@@ -113,10 +128,28 @@ class Inputs:
         with Guesses("inputs", self._model["path"]) as guesses:
             return list(each_made(samples, lambda sample: self._of_sample(*sample, guesses), self._model["path"]))
 
-    def _of_sample(self, name: str, item: Item, guesses: Guesses) -> str:
+    def at_ends(self, samples: Sequence[tuple[str, Item]], taken: Collection[str]) -> list[str]:
+        """The same for the image that each sample ends on, which may be missing. `taken` has the inputs to start from."""
+
+        def at_end(name: str, item: Item) -> str:
+            if rows := self._rows_about(name, LAST_INPUT):
+                path = self._file_of(rows[0])
+                return _checked(path, rows[0].where, guesses) if os.path.isfile(path) else str(path)
+            return str((self._first_frames and self._first_frames.at_end_of(item, taken, guesses)) or "")
+
+        if not self._files:
+            return [""] * len(samples)
+        with Guesses("last inputs", self._model["path"]) as guesses:
+            return list(each_made(samples, lambda sample: at_end(*sample), self._model["path"]))
+
+    def _rows_about(self, name: str, input_key: str) -> list[_Row]:
         path = Path(self._model["path"], name)
         namesakes = [row for key in (path.name, path.stem) for row in self._rows.get(key_of(key), ())]
         rows = self._rows.get(_key(path)) or [row for row in namesakes if row.may_mean(path)]
+        return [row for row in rows if row.key == input_key]
+
+    def _of_sample(self, name: str, item: Item, guesses: Guesses) -> str:
+        rows = self._rows_about(name, INPUT)
         if explicit := [row for row in rows if row.is_explicit]:
             return self._named_by(explicit, name, guesses)
         if rows:
@@ -140,6 +173,15 @@ class Inputs:
         if self._first_frames and not os.path.isfile(path) and path.suffix.lower() in IMAGE_SUFFIXES:
             return self._first_frames.with_name(row.given) or path
         return path
+
+
+def last_inputs_of_list(file: Path, root: Path) -> dict[int, str]:
+    """Line of a list of samples -> the image that its sample ends on."""
+    return {row.line: str(root / row.given) for row in _rows_of(file) if row.key == LAST_INPUT}
+
+
+def _saved_inputs(files: Collection[str]) -> dict[str, str]:
+    return images_of_jobs(files) | saved_first_frames(files)
 
 
 def _key(path: Path) -> str:
@@ -189,7 +231,8 @@ def _rows_of(file: Path) -> Iterator[_Row]:
         return
     samples = find_columns(names, [SAMPLE_COLUMN]).get("file_name")
     found = find_columns([name for name in names if name != samples], INPUT_COLUMNS)
-    columns = [*found.values()]
+    last = [*find_columns(names, LAST_COLUMNS).values()]
+    columns = [*found.values(), *last]
     explicit = {column for name, column in found.items() if not name.startswith(AMBIGUOUS_NAMES)}
     if not samples or not columns:
         return
@@ -203,12 +246,14 @@ def _rows_of(file: Path) -> Iterator[_Row]:
     columns = [column for column in columns if any(_names_footage(_path_in(row.get(column))) for _, row in rows)]
     for line, row in rows:
         sample = _path_in(row.get(samples))
+        keys = {INPUT, LAST_INPUT}
         for column in columns:
+            key = LAST_INPUT if column in last else INPUT
             given = _path_in(row.get(column))
             repeats_sample = column.lower().startswith(("image", "img")) and Path(given).name == Path(sample).name
-            if sample and given and not repeats_sample:
-                yield _Row(file, line, sample, given, column in explicit)
-                break
+            if sample and given and not repeats_sample and key in keys:
+                keys.remove(key)
+                yield _Row(file, line, sample, given, column in explicit, key)
 
 
 def _path_in(cell: object) -> str:

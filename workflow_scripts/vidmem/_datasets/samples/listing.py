@@ -25,13 +25,15 @@ from ..folders.second_forms import REPEATED_VIDEOS
 from ..folders.tiff_pages import as_pages
 from ..folders.tree import is_hidden, is_packed, matcher
 from ..items.item import IMAGE_SUFFIXES, UNREAD, VIDEO_SUFFIXES, Item, file_state, parse_place, readable
+from ..items.places import array_name
 from ..list_root import OTHER_ROOT, PATH, root_of_list
 from ..listing import LISTED_FILES
 from ..own_layouts import list_folder
-from ..roles.reasons import GIVEN, LATENT_SHAPES, NAMED_ARRAYS, NAMED_FILES, SIDE_FILES
+from ..roles.reasons import GIVEN, INPUT_IMAGES, LATENT_SHAPES, NAMED_ARRAYS, NAMED_FILES, SECOND_FORM, SIDE_FILES
 from .comparisons import generated_panels
 from .first_frames import OPTION, NoSampleFitsError
-from .inputs import Inputs
+from .inputs import INPUT, LAST_FRAMES, LAST_INPUT, Inputs, last_inputs_of_list
+from .second_forms import SECOND_FORMS, second_forms
 from .tiles import UNSPLIT_SHEETS, Tile, tiles_of
 
 NOTED = ("model", "version", "created", "settings")
@@ -53,7 +55,7 @@ class Made:
         prompt_id: made of the prompt and the target; without a prompt of the file; without a file of the line in the list.
         target: clip id of the corpus clip that the prompt belongs to, or ''.
         seed: seed that the list states; -1 for none.
-        noted: cells of the columns NOTED that are not empty, and under `input` the file that the model was given.
+        noted: cells of the columns NOTED that are not empty, and under INPUT and LAST_INPUT the files that the model was given.
         where: where the clip is listed: list and line, or file in the folder.
     """
 
@@ -70,12 +72,18 @@ class Made:
         """`file` without the position of a tile."""
         return self.file.rpartition(" (")[0] if self.item.crop else self.file
 
+    @property
+    def inputs(self) -> list[str]:
+        """The paths of what the model was given for it: to start from, and to end on."""
+        return [self.noted[key] for key in (INPUT, LAST_INPUT) if key in self.noted]
+
 
 def list_made(name: str, model: dict) -> list[Made]:
     """All clips of a model of kind 'files', in the order of its list, or sorted by name if it has a folder.
 
     Files of the folder that stray_files names are left out. A folder inside it that may not be entered counts as one clip that
-    cannot be read. A grid, or a video of several panels, gives a clip for each tile. The inputs of the model are no clips.
+    cannot be read. A grid, or a video of several panels, gives a clip for each tile. The inputs of the model are no clips,
+    and neither are the second forms of other clips of a folder.
 
     Args:
         name: name of the model.
@@ -87,6 +95,17 @@ def list_made(name: str, model: dict) -> list[Made]:
             listed twice. An input is missing, or no sample starts from an image of the folder of first frames.
     """
     inputs = Inputs(model)
+    made = _with_tiles(name, model, inputs)
+    if not made:
+        stray = stray_files(name, model)
+        got = f"none, but {len(stray):,} other files such as {stray[0]}" if stray else "none"
+        hint = f"clips end in {' '.join(sorted(VIDEO_SUFFIXES | IMAGE_SUFFIXES))}" if stray else "put the samples there"
+        raise VidmemError("at least one sample", got, model["path"], hint)
+    return _counted_once(_with_inputs(made, inputs, model), model)
+
+
+def _with_tiles(name: str, model: dict, inputs: Inputs) -> list[Made]:
+    """The numbered clips of a model, with a clip for each tile."""
     rows = _folder_rows(name, model, inputs) if is_folder(model) else _list_rows(Path(model["path"]), model.get("exclude", ()))
     samples: dict[str, dict[int, str]] = {}
     lowest_free: dict[str, int] = {}
@@ -102,30 +121,65 @@ def list_made(name: str, model: dict) -> list[Made]:
     places = {one.file: one.item.place for one in made if not one.item.problem and not unsplit(one.file)}
     tiles = generated_panels(places, model)
     tiles |= tiles_of({file: place for file, place in places.items() if place not in tiles}, model)
-    made = [part for one in made for part in _split(one, tiles.get(one.item.place), samples)]
-    if not made:
-        stray = stray_files(name, model)
-        got = f"none, but {len(stray):,} other files such as {stray[0]}" if stray else "none"
-        hint = f"clips end in {' '.join(sorted(VIDEO_SUFFIXES | IMAGE_SUFFIXES))}" if stray else "put the samples there"
-        raise VidmemError("at least one sample", got, model["path"], hint)
-    return _with_inputs(made, inputs, model)
+    return [part for one in made for part in _split(one, tiles.get(one.item.place), samples)]
+
+
+def _originals(made: Sequence[Made], model: dict) -> dict[str, str]:
+    """The file of each second form in a folder -> that of the clip which counts for it."""
+    is_included = matcher(model.get("include", ()))
+    samples = {one.file: one.item for one in made if not one.item.problem and not is_included(array_name(one.whole_file))}
+    return second_forms(samples, model["path"]) if is_folder(model) else {}
+
+
+def _counted_once(made: list[Made], model: dict) -> list[Made]:
+    """The clips without second forms. They keep their ids, and take the prompt and the inputs that only such a form has."""
+    originals = _originals(made, model)
+    repeated = set(originals.values())
+    kept = {one.file: one for one in made if one.file in repeated}
+    for repeat in (one for one in made if one.file in originals):
+        own = kept[originals[repeat.file]]
+        if repeat.item.caption and not own.item.caption:
+            own = replace(own, item=replace(own.item, caption=repeat.item.caption), prompt_id=repeat.prompt_id)
+        kept[own.file] = _marked(replace(own, noted={**repeat.noted, **own.noted}), SECOND_FORMS)
+    return [kept.get(one.file, one) for one in made if one.file not in originals]
+
+
+def _marked(made: Made, mark: str) -> Made:
+    return replace(made, item=replace(made.item, read_as=tuple(dict.fromkeys((*made.item.read_as, mark)))))
 
 
 def _with_inputs(made: list[Made], inputs: Inputs, model: Mapping[str, Any]) -> list[Made]:
     """The clips with their inputs. One that a list of samples has named stays."""
-    asked = [one for one in made if not one.item.problem and "input" not in one.noted]
+    asked = [one for one in made if not one.item.problem and INPUT not in one.noted]
     samples = [(one.whole_file, one.item) for one in asked]
     completed = {
-        one.item.clip_id: replace(one, noted={**one.noted, "input": path})
+        one.item.clip_id: replace(one, noted={**one.noted, INPUT: path})
         for one, path in zip(asked, inputs.of_samples(samples))
         if path
     }
-    made = [completed.get(one.item.clip_id, one) for one in made]
-    if "first_frames" in model and asked and not any("input" in one.noted for one in made):
+    made = _with_last_inputs([completed.get(one.item.clip_id, one) for one in made], inputs)
+    if "first_frames" in model and asked and not any(one.inputs for one in made):
         expected = f"samples that start from the images in {model['first_frames']}"
         hint = "name each image as its sample, or name it in the column input of metadata.csv"
         raise NoSampleFitsError(expected, f"none in {model['path']}", OPTION, hint)
     return made
+
+
+def _with_last_inputs(made: list[Made], inputs: Inputs) -> list[Made]:
+    """The clips with the images to end on. A missing one is no error, because releases read such a folder."""
+    asked = [one for one in made if not one.item.problem]
+    taken = {one.noted[INPUT] for one in made if INPUT in one.noted}
+    completed = {}
+    for one, found in zip(asked, inputs.at_ends([(one.whole_file, one.item) for one in asked], taken)):
+        noted = dict(one.noted)
+        path = noted.pop(LAST_INPUT, found)
+        if path and os.path.isfile(path):
+            completed[one.item.clip_id] = _marked(replace(one, noted=noted | {LAST_INPUT: path}), LAST_FRAMES)
+        elif path:
+            noticed = f"its given last frame {readable(os.path.basename(path))} does not exist, so its end counts as generated"
+            item = replace(one.item, noticed="; ".join(filter(None, (one.item.noticed, noticed))))
+            completed[one.item.clip_id] = replace(one, item=item, noted=noted)
+    return [completed.get(one.item.clip_id, one) for one in made]
 
 
 def is_folder(model: Mapping[str, Any]) -> bool:
@@ -170,7 +224,12 @@ def left_out_items(name: str, model: dict) -> list[Item]:
     items = (
         replace(item, problem=GIVEN) if inputs.is_input(place, item) else item for place, item in _folder_items(name, model)
     )
-    return [item for item in items if item.problem]
+    made = _with_tiles(name, model, inputs)
+    originals = _originals(made, model)
+    repeats = (replace(one.item, name=one.file) for one in made if one.file in originals)
+    return [item for item in items if item.problem] + [
+        replace(item, problem=f"{SECOND_FORM} {originals[item.name]}") for item in repeats
+    ]
 
 
 def _is_stray(place: str, item: Item) -> bool:
@@ -202,7 +261,7 @@ def _made(name: str, where: str, row: Mapping[str, str], item: Item, known: dict
     problem: dict[str, Any] = {"problem": item.problem, "status": item.status}
     if not row["path"]:
         problem = {"problem": row["reason"] or "the list names no file", "status": "failed"}
-    prompt_id, noted = _prompt_id(row), {key: row[key] for key in (*NOTED, "input") if row.get(key)}
+    prompt_id, noted = _prompt_id(row), {key: row[key] for key in (*NOTED, INPUT, LAST_INPUT) if row.get(key)}
     prompt, fault = checked_text(row["prompt"])
     noticed = f"no prompt: {fault}" if fault else item.noticed
     own = Item(
@@ -240,10 +299,12 @@ def _list_rows(path: Path, exclude: Iterable[str] = ()) -> Iterator[tuple[str, d
 
     excluded = matcher(exclude)
     root = root_of_list(path, None)
+    last_inputs = last_inputs_of_list(path, root)
     later_pages = []
     for line, cells in read_list(path, PATH, (PROMPT, *COLUMNS[2:], "input")):
         if cells["path"] and excluded(cells["path"]):
             continue
+        cells[LAST_INPUT] = last_inputs.get(line, "")
         if cells["input"]:
             cells["input"] = str(root / cells["input"])
             if not os.path.isfile(cells["input"]):
@@ -265,7 +326,7 @@ def _folder_rows(name: str, model: dict, inputs: Inputs) -> Iterator[tuple[str, 
     items = list(_folder_items(name, model))
     # A verdict has only the marks of samples, and the gate must know of entries that a release took for samples.
     marks = {mark for place, item in items if _is_stray(place, item) for mark in item.read_as}
-    marks &= {ARRAY_FORMATS, NAMED_ARRAYS, NAMED_FILES, REPEATED_VIDEOS, LATENT_SHAPES, "named_inputs"}
+    marks &= {ARRAY_FORMATS, NAMED_ARRAYS, NAMED_FILES, REPEATED_VIDEOS, LATENT_SHAPES, INPUT_IMAGES, "named_inputs"}
     for place, item in items:
         if _is_stray(place, item) or inputs.is_input(place, item):
             continue
@@ -294,6 +355,6 @@ def digest_made(name: str, model: dict, named: bool = True) -> str:
         digest.update(text.encode("utf-8", "surrogateescape"))
     for one in made if len(made) <= LISTED_FILES else []:
         digest.update(f"{file_state(one.item)}\n".encode())
-        if "input" in one.noted:
-            digest.update(file_state(Item("", "", "folder", parse_place(one.noted["input"]))).encode())
+        for path in one.inputs:
+            digest.update(file_state(Item("", "", "folder", parse_place(path))).encode())
     return digest.hexdigest()[:12]

@@ -44,12 +44,15 @@ def with_targets(made: Iterable[Made], corpus: pd.DataFrame, folder: Path) -> li
     return found
 
 
-def read_made(name: str, model: dict, made: Iterable[Targeted], with_frames: bool = True) -> Iterator[tuple[dict, np.ndarray]]:
+def read_made(
+    name: str, model: dict, made: Iterable[Targeted], with_frames: bool = True, keeps_small: bool = False
+) -> Iterator[tuple[dict, np.ndarray]]:
     """Read clips generated elsewhere, one at a time.
 
     Args:
         name: name of the model; model: its entry in the configuration.
         made: clips, as with_targets returns them.
+        keeps_small: see read_clips.
 
     Yields:
         The row of the clip table, and the frames uint8 [T, H, W, 3]; T = 0 if the clip cannot be read.
@@ -67,8 +70,9 @@ def read_made(name: str, model: dict, made: Iterable[Targeted], with_frames: boo
         if one.file:  # without one, the reason is the user's text
             errors.see(one.item.place.file, [record.reason])
         empty = record.why_empty()
+        frames, noted = record.to_store(keeps_small)
         row = clip_row(
-            provenance_of(one),
+            provenance_of(one) | noted,
             clip_id=one.item.clip_id,
             set=f"generated-{name}",
             source=name,
@@ -82,7 +86,7 @@ def read_made(name: str, model: dict, made: Iterable[Targeted], with_frames: boo
             **record.fields() | ({"status": "failed", "reason": empty} if empty else {}),
         )
         first += row["count"]
-        yield row, record.frames
+        yield row, frames
     errors.end()
 
 

@@ -17,6 +17,9 @@ MAX_OF_SOLE_PROMPT = 20
 _COUNTER = r"(?:(?:seed|sample|step|idx|rank|rep|s)[-_= ]?)?\d+"
 _COUNTERS = re.compile(rf"^(?:{_COUNTER}(?:[-_]+|$))+|(?:[-_ ]+{_COUNTER}| \(\d+\))+_?$", re.IGNORECASE)
 _NUMBERED_PROMPT = re.compile(r"(?:(?<![a-z])prompt[-_= ]?|(?<![^/])p(?=\d+[-_]s))0*(\d+)", re.IGNORECASE)
+_PART = re.compile(r"[^-_ ]+")
+_NUMBERS = re.compile(r"\d+( \d+)*")
+"""A run of numbers counts as one, because a prompt may begin or end with a number."""
 _UNSPACED_SENTENCE = re.compile("[\u3040-\u30ff\u4e00-\u9fff]{6}")
 """Chinese and Japanese have no spaces."""
 
@@ -33,6 +36,10 @@ def prompts_in_names(files: Collection[str]) -> dict[str, str]:
     labels |= _sentences(set(paths.values()) - known.keys())
     others = set(paths.values()) - known.keys() - labels.keys()
     labels |= {path: f"prompt {found[1]}" for path in others if (found := _NUMBERED_PROMPT.search(path))}
+    shared = {label for label, count in Counter(labels.values()).items() if count > 1}
+    for text, group in _by_remainders(set(paths.values()) - known.keys()).items():
+        if any(labels.get(path) not in shared for path in group):
+            labels |= dict.fromkeys(group, text)
     wholes = {(labels[path], path if file.endswith(")") else file) for file, path in paths.items() if path in labels}
     counts = Counter(label for label, _ in wholes)
     if len(counts) == 1 and len(wholes) > MAX_OF_SOLE_PROMPT and not known:
@@ -54,6 +61,36 @@ def _sentences(paths: Collection[str]) -> dict[str, str]:
         if any(map(_is_sentence, texts)) or sum(map(_is_phrase, texts)) > 1:
             prompts.update(texts)
     return {path: text for path, (text, _) in split.items() if text in prompts}
+
+
+def _by_remainders(paths: Collection[str]) -> dict[str, list[str]]:
+    """A prompt -> the files whose names have it between sizes, seeds and times.
+
+    A run's name has such numbers, too. So the remainders must differ between names of one pattern, and read as prompts.
+    """
+    patterns = defaultdict[tuple[str, ...], dict[str, list[str]]](dict)
+    for path in sorted(paths):
+        name = ARRAY_SUFFIX.sub("", without_suffix(path)).rpartition("/")[2]
+        parts = _PART.findall(name)
+        places = [place for place, part in enumerate(parts) if not re.search(r"\d", part)]
+        if places and len(places) < len(parts):
+            text = (" " if " " in name else "_").join(parts[place] for place in places)
+            pattern = (_NUMBERS.sub("0", " ".join(own)) for own in (parts[: places[0]], parts[places[-1] + 1 :]))
+            if not only_says_samples(text) and not _names_model(text):
+                patterns[tuple(pattern)].setdefault(text, []).append(path)
+    groups = defaultdict[str, list[str]](list)
+    for texts in patterns.values():
+        if len(texts) > 1 and (any(map(_is_sentence, texts)) or _differ_as_phrases(texts)):
+            for text, own in texts.items():
+                groups[text] += own
+    return {text: own for text, own in groups.items() if len(own) > 1}
+
+
+def _differ_as_phrases(texts: Collection[str]) -> bool:
+    """Whether several texts are phrases without the words that all have, which name the model or the task."""
+    common = set.intersection(*({*_PART.findall(text)} for text in texts))
+    own = ((" " if " " in text else "_").join(word for word in _PART.findall(text) if word not in common) for text in texts)
+    return sum(map(_is_phrase, own)) > 1
 
 
 def _text_and_numbers(path: str) -> tuple[str, tuple[str, ...]]:
