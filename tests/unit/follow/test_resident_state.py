@@ -20,10 +20,12 @@ from vidmem._workflow.setup.folder_audit import completed_config, with_source_ke
 
 def save_new(folder, values):
     """A shard of images whose pixels and features all have the image's value."""
-    clips = clip_table([clip_row({}, clip_id=name, first=place, count=1) for place, name in enumerate(values)])
+    clips = clip_table(
+        [clip_row({"enlarged_to": [256, 256]}, clip_id=name, first=place, count=1) for place, name in enumerate(values)]
+    )
     numbers = np.array(list(values.values()))
     save_table(folder / "0.clips.parquet", clips)
-    save_array(folder / "0.frames.npy", numbers.astype(np.uint8).reshape(-1, 1, 1, 1))
+    save_array(folder / "0.frames.npy", numbers.astype(np.uint8).repeat(3).reshape(-1, 1, 1, 3))
     for name in ("descriptors", "flows", "pooled"):
         save_array(folder / f"0.{name}.npy", numbers.astype(np.float16)[:, None])
     for name in ("descriptors", "flows"):
@@ -54,7 +56,7 @@ def test_shards_follow_new_renamed_and_deleted_samples(tmp_path, monkeypatch):
             features = listed_features(folder / f"shards-{kind}.json", kind)
             assert {name: features.of(name).item() for name in features.clips["clip_id"]} == values
         frames = Frames.listed([folder / "shards-frames.json"])
-        assert {name: frames.of(folder.name, name).item() for name in values} == values
+        assert {name: np.unique(frames.of(folder.name, name)).item() for name in values} == values
         assert len(load_shards(folder / "shards-clips.json")["clips"]) == len(list(folder.glob("*.frames.npy"))) == n_shards
 
 

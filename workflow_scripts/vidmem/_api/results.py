@@ -23,6 +23,7 @@ from .._report.outcome import overall_answer
 from .._report.phrases import match_sentence
 from .._report.verdict_file import read_verdict
 from .._verify.grades import SCENE
+from .._video.stored_frames import at_set_size
 from .._weights.pinned import weights_in
 from .._workflow.followed_files import WORKING_FOLDER
 from .._workflow.outdated_verdict import OUTDATED, contradicting_table
@@ -168,7 +169,7 @@ def _frame(root: Path, name: str, clip_id: str, second: float) -> np.ndarray:
                 return [picture for _, picture, _ in video.pictures([min(number, video.frames - 1)])][0]  # noqa: RUF015
             frames = CheckedArray(table.removesuffix("clips.parquet") + "frames.npy")
             first = clip.first + min(number, clip.count - 1)
-            return np.asarray(frames[first : first + 1])[0]
+            return at_set_size(np.asarray(frames[first : first + 1]), clip.provenance)[0]
     raise LookupError(clip_id)
 
 

@@ -15,6 +15,7 @@ import mmap
 import os
 import re
 import struct
+import weakref
 import zlib
 from pathlib import Path
 from typing import Any, BinaryIO, NamedTuple
@@ -92,6 +93,19 @@ def read_footer(path: Path | str) -> Footer:
     return Footer(length, block, np.frombuffer(known[: 4 * count], "<u4"), recipe.rstrip(b"\0").decode())
 
 
+_MAPS = weakref.WeakValueDictionary[tuple[object, ...], np.memmap]()
+"""The maps that some array still uses, by the state of their files."""
+
+
+def _mapped(path: Path | str, length: int) -> np.memmap:
+    """The first bytes of a file. All its readers share one map, because each takes address space and an open file."""
+    state = os.stat(path)
+    key = os.path.abspath(path), state.st_ino, state.st_mtime_ns, state.st_ctime_ns, length
+    if (content := _MAPS.get(key)) is None:
+        content = _MAPS[key] = np.memmap(path, np.uint8, "r", shape=(length,))
+    return content
+
+
 class CheckedFile:
     """Maps a file into memory and checks each block once, when it is first needed.
 
@@ -102,7 +116,7 @@ class CheckedFile:
 
     def __init__(self, path: Path | str):
         self.path, self.footer = path, read_footer(path)
-        self.content = np.memmap(path, np.uint8, "r", shape=(self.footer.length,)) if self.footer.length else np.empty(0, "u1")
+        self.content = _mapped(path, self.footer.length) if self.footer.length else np.empty(0, "u1")
         self._checked = np.zeros(len(self.footer.sums), bool)
 
     def check(self, first: int, last: int) -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from functools import cache, cached_property
+from functools import cached_property, lru_cache
 from pathlib import Path
 from typing import NamedTuple
 
@@ -15,6 +15,7 @@ from .._base.array_rows import ArrayRows
 from .._base.clip_shards import ClipShards
 from .._base.shards import load_shards
 from .._base.store import CheckedArray, stacked
+from .._video.stored_frames import at_set_size, is_small
 from ..errors import USABLE, ClipError, VidmemError
 from .listing import find_items
 from .reading import read_clips
@@ -25,6 +26,8 @@ _SHOWN = 16
 
 NOTED_AHEAD = 5000
 """So many clips of a corpus are looked up at the start, and the others when they are needed."""
+KEPT_ARRAYS = 256
+"""Arrays of which it is remembered which blocks have been checked."""
 
 
 def _span(video: Recording, frame: int, length: int) -> range:
@@ -58,6 +61,7 @@ class Frames:
         self.frames: dict = {}
         self._known: dict[tuple[str, str], _Clip] = {}
         self._open: dict = {}
+        self._rows_of = lru_cache(KEPT_ARRAYS)(ArrayRows)
         self._kept: dict[tuple[str, int, int], Recording] | None = None
         self._windows: dict[tuple, np.ndarray] = {}
         self.lost: dict[tuple[str, str], str] = {}  # videos that could not be read again, with the reason
@@ -123,7 +127,9 @@ class Frames:
         for clip_id in wanted:
             if not (clip := self._known.get((name, clip_id))):
                 continue
-            if clip.place:
+            if clip.place and is_small(clip.provenance):
+                self.frames[name, clip_id] = self._one_frame(clip.place, clip.provenance)
+            elif clip.place:
                 path, first, count = clip.place
                 if path not in self._open:
                     self._open[path] = CheckedArray(path)
@@ -143,6 +149,12 @@ class Frames:
                 hint = "the footage changed while the audit ran: run it again"
                 raise VidmemError(f"frames of digest {pixels!r}", found, f"{clip_id} of {name}", hint)
             self.frames[name, clip_id] = pictures
+
+    def _one_frame(self, place: tuple[str, int, int], provenance: str) -> np.ndarray:
+        """The middle one of some stored frames, uint8 [1, H, W, 3]. With a map, all blocks around it would stay in memory."""
+        path, first, count = place
+        middle = first + count // 2
+        return at_set_size(self._rows_of(path)[middle : middle + 1], provenance)
 
     def of(self, name: str, clip_id: str) -> np.ndarray:
         """Frames of a clip of the set `name`, uint8 [T, H, W, 3]."""
@@ -206,8 +218,9 @@ class Frames:
     def _held(self, name: str, clip_id: str) -> Recording:
         frames = self.of(name, clip_id)
         video = Recording.of_frames(frames, self.fps(name, clip_id) if len(frames) > 1 else 0.0, frames.shape[1:3])
-        if self._kept is not None and (place := self._known[name, clip_id].place):
-            self._kept[place] = video
+        clip = self._known[name, clip_id]
+        if self._kept is not None and clip.place and not is_small(clip.provenance):  # enlarged images would fill the memory
+            self._kept[clip.place] = video
         return video
 
     def read_around(self, name: str, places: Iterable[tuple[str, int]], length: int = _SHOWN, fitted: bool = False) -> None:
@@ -244,12 +257,9 @@ class Frames:
         """The middle frame of some clips of a set, uint8 [H, W, 3] each."""
         self.look_up(name, clip_ids)
         found = {}
-        rows_of = cache(ArrayRows)  # with a map, all blocks around these frames would stay in memory
         for clip_id in clip_ids:
             if (clip := self._known.get((name, clip_id))) and clip.place:
-                path, first, count = clip.place
-                middle = first + count // 2
-                found[clip_id] = rows_of(path)[middle : middle + 1][0]
+                found[clip_id] = self._one_frame(clip.place, clip.provenance)[0]
         videos = {clip_id: self.recording(name, clip_id) for clip_id in clip_ids if clip_id not in found}
         places = [(clip_id, video.frames // 2 if video else 0) for clip_id, video in videos.items()]
         self.read_around(name, places, 1, True)

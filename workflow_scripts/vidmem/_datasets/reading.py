@@ -20,12 +20,13 @@ from .._base.machine.installed import full_install
 from .._base.machine.threads import in_order
 from .._base.plugins import LAYOUT_GROUP, digest_plugin
 from .._video.decode import Fit, Footage, Window, is_picture, read_image, read_windows
-from .._video.frames import crop_fraction, fit_frames
+from .._video.frames import crop_fraction, crop_to_aspect, fit_frames
 from .._video.images import USUAL, Look
 from .._video.information import frame_information, why_empty
 from .._video.internal_errors import InternalErrors, as_failure, is_internal
 from .._video.reels import Reel
 from .._video.size_limits import TOO_LARGE
+from .._video.stored_frames import ENLARGED_TO, MIN_ENLARGEMENT
 from ..errors import USABLE, ClipError, VidmemError
 from .arrays.listed_stacks import read_stack
 from .arrays.range_words import range_of_item
@@ -49,6 +50,7 @@ class ClipRecord:
         found: path of the file if it was recovered by its hash, else ''.
         start_s: where the frames begin in the video, seconds.
         summary: count and hash of the frames, and why they show nothing, if the frames themselves are left out.
+        small: as in Footage.
     """
 
     frames: np.ndarray
@@ -59,6 +61,13 @@ class ClipRecord:
     found: str = ""
     start_s: float = 0.0
     summary: Sequence[Any] = ()
+    small: np.ndarray | None = None
+
+    def to_store(self, keeps_small: bool) -> tuple[np.ndarray, dict[str, Any]]:
+        """Its frames, or with `keeps_small` those of a small image as it is; and what its provenance must then say."""
+        if keeps_small and self.small is not None:
+            return self.small, {ENLARGED_TO: list(self.frames.shape[1:3])}
+        return self.frames, {}
 
     def fields(self) -> dict:
         """Columns of the clip table that describe the outcome."""
@@ -161,14 +170,15 @@ def _kept_records(items: Sequence[Item], wanted: Wanted) -> list[ClipRecord]:
     if kept := entry.load():
         return [ClipRecord(**one) for one in kept]
     records = read() if wanted.with_frames else [*map(_without_frames, read())]
-    if all(record.status in ("ok", "skipped") for record in records):  # a failure may be one of the disk
+    # A failure may be one of the disk, and a small image is decoded faster than it is looked up.
+    if all(record.status in ("ok", "skipped") and record.small is None for record in records):
         entry.save([vars(record) for record in records])
     return records
 
 
 def _without_frames(record: ClipRecord) -> ClipRecord:
     summary = len(record.frames), hash_frames(record.frames), record.why_empty()
-    return replace(record, frames=record.frames[:0].copy(), summary=summary)
+    return replace(record, frames=record.frames[:0].copy(), summary=summary, small=None)
 
 
 Box = tuple[float, float, float, float]
@@ -191,7 +201,9 @@ def _record(footage: Footage | ClipError, wanted: Wanted) -> ClipRecord:
     if information < wanted.min_information:
         low = f"information {information:.2f} bits, below {wanted.min_information:g}"
         return failed_record(ClipError("skipped", low), wanted.size)
-    return ClipRecord(footage.frames, footage.fps, information, "ok", footage.reason, start_s=footage.start_s)
+    return ClipRecord(
+        footage.frames, footage.fps, information, "ok", footage.reason, start_s=footage.start_s, small=footage.small
+    )
 
 
 TOGETHER = 32  # clips of one file that are read in one pass; their frames are in memory at once
@@ -211,7 +223,12 @@ def together(work: Iterable[tuple[dict, Item]]) -> Iterator[list[tuple[dict, Ite
 
 
 def read_clips(
-    corpus: dict, name: str, work: Iterable[tuple[dict, Item]], with_frames: bool = True, threads: int = 1
+    corpus: dict,
+    name: str,
+    work: Iterable[tuple[dict, Item]],
+    with_frames: bool = True,
+    threads: int = 1,
+    keeps_small: bool = False,
 ) -> Iterator[tuple[dict, np.ndarray]]:
     """Read listed items, those of one file together.
 
@@ -219,6 +236,7 @@ def read_clips(
         corpus: entry of the corpus in the configuration; name: its name.
         work: items with their sources, as list_corpus returns them.
         threads: files that are decoded at once.
+        keeps_small: whether small images keep their size; see at_set_size.
 
     Yields:
         The row of the clip table, and the frames uint8 [T, H, W, 3]; T = 0 if the item could not be read.
@@ -236,7 +254,8 @@ def read_clips(
     for group, records in in_order(read, groups, threads) if threads > 1 else map(read, groups):
         errors.see(_own_file(group[0][1]), [record.reason for record in records])
         for (_, item), record in zip(group, records):
-            yield (row := _row(f"corpus-{name}", item, record, first)), record.frames
+            frames, noted = record.to_store(keeps_small)
+            yield (row := _row(f"corpus-{name}", item, record, first, noted)), frames
             first += row["count"]
     errors.end()
 
@@ -253,11 +272,11 @@ def wanted_of(corpus: dict, source: dict) -> Wanted:
     return Wanted(*about, *limits, Look.of(source), every_frame=source.get("every_frame", False))
 
 
-def _row(name: str, item: Item, record: ClipRecord, first: int) -> dict:
+def _row(name: str, item: Item, record: ClipRecord, first: int, noted: dict[str, Any]) -> dict:
     from .._base.clip_table import clip_row  # it loads pandas, which reading a header does not need
 
     return clip_row(
-        _provenance(item, record),
+        _provenance(item, record) | noted,
         clip_id=item.clip_id,
         set=name,
         source=item.source,
@@ -301,7 +320,7 @@ def _read(items: Sequence[Item], wanted: Wanted) -> list[Footage | ClipError]:
     content = content_of(items[0].kind, items[0].place, wanted.look)
     if isinstance(content, np.ndarray) or (not isinstance(content, Reel) and is_picture(content, is_still(items[0]))):
         still = Footage(content, 0.0) if isinstance(content, np.ndarray) else read_image(content, wanted.look)
-        return [_fitted(still, fits[item.crop]) for item in items]
+        return [replace(_fitted(still, fits[item.crop]), small=_small(still.frames, item.crop, wanted)) for item in items]
     windows = [Window(item.start_s, fits[item.crop], *item.window, item.end_s) for item in items]
     return read_windows(content, windows, wanted.frames, wanted.fps, wanted.max_damaged, wanted.look)
 
@@ -347,6 +366,15 @@ def _fit(
     """A picture [H, W, 3], cut as its item says and brought to the wanted size."""
     pictures = picture[None] if crop is None else crop_fraction(picture[None], crop)
     return fit_frames(pictures, wanted.size, wanted.fit, pixel_aspect)[0]
+
+
+def _small(frames: np.ndarray, crop: Box | None, wanted: Wanted) -> np.ndarray | None:
+    """The part of an image [1, h, w, 3] that _fit enlarges; None unless it is small."""
+    height, width = wanted.size
+    part = frames if crop is None else crop_fraction(frames, crop)
+    part = crop_to_aspect(part, height / width) if wanted.fit == "crop" else part
+    is_small = MIN_ENLARGEMENT * part.shape[1] <= height and MIN_ENLARGEMENT * part.shape[2] <= width
+    return np.array(part) if is_small and len(part) == 1 else None
 
 
 def _fitted(footage: Footage, fit: Fit) -> Footage:

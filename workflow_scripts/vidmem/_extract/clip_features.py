@@ -349,6 +349,6 @@ def reference_rows(features: ClipFeatures, theirs: Sequence[str]) -> np.ndarray:
 
 
 def frame_rows(clips: pd.DataFrame, path: Path | str) -> dict[str, np.ndarray]:
-    """Frames of the usable clips of a shard: clip id -> uint8 [T, H, W, 3], memory-mapped."""
+    """Frames of the usable clips of a shard: clip id -> uint8 [T, H, W, 3], memory-mapped; see at_set_size."""
     frames = load_array(path)
     return {row.clip_id: frames[row.first : row.first + row.count] for row in usable(clips).itertuples()}

@@ -16,6 +16,7 @@ import pandas as pd
 from .._base.shards import LISTED, load_shards, save_shards
 from .._base.store import ArrayWriter, load_array, load_table, save_table, stacked
 from .._config.audit import Audit
+from .._video.stored_frames import writing_frames
 
 SMALL_SHARD = 32
 """A shard with fewer samples always takes the new ones."""
@@ -35,6 +36,7 @@ class SampleShards:
         self._folder = Path(audit.root, "data", name)
         self._lists = {kind: audit.lists(kind, [name])[0] for kind in ("clips", "frames", "content", "motion")}
         self._groups = {kind: audit.listed_shards(name, kind) for kind in self._lists}
+        self._size = audit.frame_size(name)
         self._numbers = count(NEW + 1)
         self._clips: dict[int, pd.DataFrame] = {}
 
@@ -70,10 +72,10 @@ class SampleShards:
         tables = {shard: renamed(self._clips[shard], "clip_id", names) for shard, names in shards.items()}
         for path in self._files("frames", "frames", [target]):
             arrays = [load_array(file) for file in self._files("frames", "frames", list(shards))]
-            with ArrayWriter(path, arrays[0].shape[1:], "uint8") as writer:
+            with writing_frames(path, self._size) as append:
                 for frames, table in zip(arrays, tables.values()):
                     for first, length in zip(table["first"], table["count"]):
-                        writer.append(frames[first : first + length])
+                        append(frames[first : first + length])
         clips = stacked(list(tables.values()))
         self._clips[target] = clips.assign(first=clips["count"].cumsum() - clips["count"])
         save_table(self._files("content", "clips", [target])[0], self._clips[target])

@@ -23,6 +23,7 @@ from .._metrics.background import GRID, on_grid
 from .._metrics.flow_measures import flow_features
 from .._metrics.registry import KINDS
 from .._video.borders import without_borders
+from .._video.stored_frames import at_set_size
 from ..errors import ClipError
 from .records import Settings, Video
 
@@ -109,7 +110,8 @@ def _of_windows(videos: Iterable[Any], settings: Settings, embed: bool) -> Extra
     """
 
     def described(batch: list) -> tuple[list, np.ndarray]:
-        return batch, settings.describe([frame for video in batch for frame in video.source] if embed else [])
+        frames = (frame for video in batch for frame in at_set_size(video.source, video.row.get("provenance", "")))
+        return batch, settings.describe([*frames] if embed else [])
 
     batches = _batches(videos, settings.describe.batch if embed else 0)
     threads = min(settings.threads, 2) if embed and settings.describe.is_on_gpu else 1

@@ -24,6 +24,7 @@ from .._metrics.background import GRID, NUMBERS, pooled_fields
 from .._metrics.flow_measures import FlowFeatures
 from .._metrics.registry import KINDS
 from .._search.references import ReferenceShards
+from .._video.stored_frames import writing_frames
 from .extract import Extracted, extract, flow_mark
 from .records import Corpus, Queries, Settings, Video
 
@@ -97,10 +98,10 @@ def as_queries(found: Extracted, settings: Settings, folder: Path, size: Sequenc
 
 
 def _saving_frames(found: Extracted, path: str, size: Sequence[int]) -> Extracted:
-    with ArrayWriter(path, (*size, 3), "uint8") as writer:
+    with writing_frames(path, size) as append:
         for row, video in found:
             if video:
-                writer.append(np.asarray(video.recording.held))
+                append(np.asarray(video.recording.held))
             yield row, video
 
 

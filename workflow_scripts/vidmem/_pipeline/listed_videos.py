@@ -21,7 +21,8 @@ def training_videos(
             read_row = partial(_training_row, corpus, name, source, item)
             yield Video(read_row, (item, wanted_of(corpus, source)))
     else:
-        for row, frames in progress(read_clips(corpus, name, work, threads=threads), f"read {name}", len(work), "video"):
+        read = read_clips(corpus, name, work, threads=threads, keeps_small=True)
+        for row, frames in progress(read, f"read {name}", len(work), "video"):
             yield Video(row, frames)
 
 
@@ -32,7 +33,7 @@ def sample_videos(name: str, model: dict, work: Sequence[Targeted], whole: bool)
             read_row = partial(_sample_row, name, model, sample)
             yield Video(read_row, (sample[0].item, wanted_of_model(model)), is_sample=True)
     else:
-        for row, frames in progress(read_made(name, model, work), f"read {name}", len(work), "sample"):
+        for row, frames in progress(read_made(name, model, work, keeps_small=True), f"read {name}", len(work), "sample"):
             yield Video(row, frames)
 
 

@@ -126,7 +126,7 @@ class Video(NamedTuple):
 
     Attributes:
         row: its row of the clip table. For a listed file, a function that reads the row.
-        source: a listed file that is read whole, a recording, or the frames of a window, uint8 [T, H, W, 3].
+        source: a listed file that is read whole, a recording, or the frames of a window as they are stored; see at_set_size.
         is_sample: whether a listed file is a sample, and not a real video; see index_video.
     """
 

@@ -36,12 +36,14 @@ class Footage:
         fps: frames per second; 0 for an image.
         reason: what was noticed, such as missing frames; '' if nothing was.
         start_s: time of the first frame, in seconds from the beginning of the video.
+        small: the same frames before they were enlarged; None unless they are those of a small image.
     """
 
     frames: np.ndarray
     fps: float
     reason: str = ""
     start_s: float = 0.0
+    small: np.ndarray | None = None
 
 
 Fit = Callable[[np.ndarray, float], np.ndarray]

@@ -29,14 +29,15 @@ def fit_frames(frames: np.ndarray, size: tuple[int, int], fit: str = "crop", pix
         raise VidmemError(f"fit one of {FITS}", fit, "fit_frames")
     height, width = size
     if fit == "crop":
-        frames = _crop_to_aspect(frames, height / width * pixel_aspect)
+        frames = crop_to_aspect(frames, height / width * pixel_aspect)
     shrinks = frames.shape[1] * frames.shape[2] >= height * width
     method = cv2.INTER_AREA if shrinks else cv2.INTER_LINEAR
     fitted = [cv2.resize(frame, (width, height), interpolation=method) for frame in frames]
     return fitted[0][None] if len(fitted) == 1 else np.stack(fitted)
 
 
-def _crop_to_aspect(frames: np.ndarray, aspect: float) -> np.ndarray:
+def crop_to_aspect(frames: np.ndarray, aspect: float) -> np.ndarray:
+    """The central window of frames [T, H, W, 3] whose height is `aspect` times its width."""
     height, width = frames.shape[1:3]
     new_height = min(height, max(1, round(width * aspect)))
     new_width = min(width, max(1, round(height / aspect)))
