@@ -224,7 +224,7 @@ def test_a_file_of_many_videos_is_hashed_once(tmp_path, monkeypatch):
 def test_images_are_neither_decoded_nor_embedded_again(tmp_path, work):
     for name, frame in {"clips/a": 0, "clips/b": 60, "clips/c": 100, "samples/x": 60, "samples/y": 200}.items():
         (tmp_path / name).parent.mkdir(exist_ok=True)
-        Image.fromarray(film("one")[frame]).save(tmp_path / f"{name}.png")
+        Image.fromarray(film("one")[frame]).resize((320, 240)).save(tmp_path / f"{name}.png")  # small ones are not cached
     result = scan(tmp_path)
     work.decoded.clear()
     work.counts.clear()

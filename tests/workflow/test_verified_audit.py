@@ -75,7 +75,8 @@ def test_mirrored_duplicates_do_not_raise_the_threshold_and_a_no_states_its_boun
     assert "uncalibrated" not in content["definition"]
     assert content["answer"] == "no evidence"
     assert content["text"].startswith("No copy was found in 30 samples; a rate ")
-    assert "above 9.6 % would have been detected if the search finds every copy (recall not measured)." in content["text"]
+    assert "above 9.6 % would have been detected if the search finds every copy (recall not measured)" in content["text"]
+    assert "; that bound holds if each sample has its own prompt." in content["text"]
 
 
 def test_a_few_copies_lead_the_verdict_and_the_statement(audit):

@@ -137,7 +137,7 @@ def test_a_batch_with_black_cells_is_no_copy_of_a_dark_landscape(tmp_path):
 
 
 def test_a_followed_audit_cuts_a_sheet_that_comes_after_single_samples(tmp_path, monkeypatch):
-    monkeypatch.chdir(fill(tmp_path, {"training/a.png": digit(0), "samples/a.png": digit(1)}))
+    monkeypatch.chdir(fill(tmp_path, {"training/a.png": digit(0), "samples/a.png": digit(7)}))
     parser = Parser("vidmem audit")
     add_options(parser)
     parser.set_defaults(weights=None)

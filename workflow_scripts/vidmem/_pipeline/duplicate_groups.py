@@ -16,6 +16,7 @@ from functools import partial
 import pandas as pd
 
 from .._base.identity import video_of
+from .._base.machine.faults import suppress_file_faults
 from .._datasets.listing import each_item
 from .._datasets.reading import wanted_of
 from .._datasets.recent_frames import holding_frames
@@ -99,7 +100,7 @@ def _promise(provenance: str) -> tuple[int, int]:
     about = json.loads(provenance)
     size = 0
     if (recording := about.get("recording")) and not recording["part"]:
-        with suppress(OSError):
+        with suppress_file_faults(OSError):
             size = os.path.getsize(recording["file"])
     return size, -len(about.get("file", ""))
 

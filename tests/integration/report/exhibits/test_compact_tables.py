@@ -266,7 +266,7 @@ def test_other_tables_show_their_first_rows_and_how_many_more_there_are(tmp_path
 def test_hostile_names_do_not_leave_their_cells():
     table = pd.DataFrame([shares("a|b_<i>{x}\\end{table}", "all", 10, 0.4, 0.1)])
     exhibit = memorization_exhibit(table, SECTIONS, 0.95)
-    assert "a\\|b_&lt;i>" in to_markdown(exhibit.table, exhibit.caption, exhibit.note)
+    assert r"a\|b\_&lt;i\>" in to_markdown(exhibit.table, exhibit.caption, exhibit.note)
     latex = to_latex(exhibit.table, exhibit.caption, exhibit.note, "table2")
     assert latex.count(r"\end{table}") == 1
     assert latex.count(r"\begin{tabular}") == latex.count(r"\end{tabular}") == 1

@@ -98,7 +98,8 @@ def test_each_set_has_its_own_estimate():
     cost = Cost("describe", 4, 4, "", Span.of(204), False, (), (), of_subjects={"corpus-a": 100.0, "controls-a": 2.0})
     times = RunTimes({"describe corpus-a": 2, "describe controls-a": 2}, 1, 0.0, job_seconds([cost]))
     for number in range(2):
-        times.running[number] = Job("describe", "", "", 100.0 * number, kind_of("describe", {"set": "corpus-a"}))
+        times.running[number] = (job := Job("describe", "", "", 100.0 * number))
+        times.kinds[job] = kind_of("describe", {"set": "corpus-a"})
         times.finish(number, 100.0 * (number + 1))
     assert times.left(200.0) == pytest.approx(4)
 

@@ -148,7 +148,7 @@ def to_markdown(table: pd.DataFrame, caption: str = "", note: str = "") -> str:
     """Format a table as GitHub Markdown, its caption above and its note below. Pipes, links and markup are escaped."""
 
     def escape(text: str) -> str:
-        return as_markdown(_CONTROL.sub(" ", text))
+        return as_markdown(_CONTROL.sub(" ", text)).replace("\\<", "&lt;")  # some renderers ignore a backslash before a tag
 
     lines = ["| " + " | ".join(map(escape, table.columns)) + " |", "|" + " --- |" * len(table.columns)]
     lines += ["| " + " | ".join(escape(cell) for cell in row) + " |" for row in _cells(table)]

@@ -116,7 +116,9 @@ class RunDisplay(logging.Handler):
         if self.interrupted:
             return
         if event == "job_info":
-            self._times.running[about["jobid"]] = (job := self._job(about))
+            job = self._job(about)
+            self._times.kinds[job] = kind_of(job.rule, about["wildcards"])
+            self._times.running[about["jobid"]] = job
             if self._words and (words := self._activity(job)) not in self._begun:
                 self._begun.add(words)
                 self._screen.finished(f"{self.head()}: {words}")
@@ -147,7 +149,7 @@ class RunDisplay(logging.Handler):
     def _job(self, about: Mapping[str, Any]) -> Job:
         words = " ".join(str(value) for name, value in about["wildcards"].items() if name != "run")
         rule, log = about["rule_name"], next(iter(about["log"] or []), "")
-        return Job(rule, words, log, self._clock(), kind_of(rule, about["wildcards"]))
+        return Job(rule, words, log, self._clock())
 
     def _finish(self, number: int) -> None:
         job = self._times.finish(number, self._clock())

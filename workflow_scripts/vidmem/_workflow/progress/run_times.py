@@ -29,14 +29,12 @@ class Job(NamedTuple):
     Attributes:
         rule: name of its rule; about: its wildcards in words; log: path of its log, '' for none.
         began: when it began, seconds of the clock that the run uses.
-        kind: see kind_of; '' if it is its rule.
     """
 
     rule: str
     about: str
     log: str
     began: float
-    kind: str = ""
 
 
 def kind_of(rule: str, wildcards: Mapping[str, object]) -> str:
@@ -65,6 +63,8 @@ class RunTimes:
         done: the same -> number of finished jobs.
         running: number of a job -> the job.
         took: the kind and the seconds of each finished job.
+        kinds: a running job -> its kind_of; its rule if it has no entry.
+        highest_share: the most that `share` has returned.
     """
 
     to_do: Mapping[str, int]
@@ -74,7 +74,8 @@ class RunTimes:
     done: Counter[str] = field(default_factory=Counter)
     running: dict[int, Job] = field(default_factory=dict)
     took: list[tuple[str, float]] = field(default_factory=list)
-    _highest_share: float = field(default=0.0, init=False)
+    kinds: dict[Job, str] = field(default_factory=dict)
+    highest_share: float = field(default=0.0, init=False)
 
     def finish(self, number: int, now: float | None = None) -> Job | None:
         """Count a job as done, at some time if that is known. Return it, or None if its start was not seen."""
@@ -83,19 +84,20 @@ class RunTimes:
             self.done[kind] += 1
             if now is not None:
                 self.took.append((kind, now - job.began))
+            self.kinds.pop(job, None)
         return job
 
     def _kind(self, job: Job) -> str:
         """The key of a job in `to_do`; '' for a target that only names files."""
-        return next((key for key in (job.kind, job.rule) if key in self.to_do), "")
+        return next((key for key in (self.kinds.get(job, ""), job.rule) if key in self.to_do), "")
 
     def share(self, now: float) -> float:
         """How much of the run is done, 0 to 1: of its time, or of its jobs while that is not known. It never falls."""
         left, elapsed = self.left(now), now - self.began
         if left is None or not left + elapsed:
             return self.done.total() / max(1, sum(self.to_do.values()))
-        self._highest_share = max(self._highest_share, elapsed / (elapsed + left))
-        return self._highest_share
+        self.highest_share = max(self.highest_share, elapsed / (elapsed + left))
+        return self.highest_share
 
     def left(self, now: float) -> float | None:
         """Seconds until the run ends; None if that is not known.
