@@ -227,7 +227,8 @@ rules:
                query_pairs * corpus_pairs * motion_variants * compare_motion: 2},
      memory_mb: *scan_mb}
   validate_metrics:
-    {wildcard: corpus, threads: [2, 2], min_mb: 3000, seconds: {job: 0.9, corpus_clips: 3.0e-5}, memory_mb: *table_mb}
+    {wildcard: corpus, threads: [2, 2], min_mb: 3000, seconds: {job: 0.9, corpus_clips: 3.0e-5, controls: 0.03},
+     memory_mb: *table_mb}
   write_thresholds: {}
 
   # Curation and prompts.
@@ -287,7 +288,7 @@ rules:
      memory_mb: {<<: *table_mb, shard_pairs: 4.0e-4}}
   show_prompts: {min_mb: 3000}
   show_labels: &exhibit {min_mb: 3000, seconds: *table_s, memory_mb: *table_mb}
-  show_validation: {<<: *exhibit, seconds: {<<: *table_s, job: 1.7}}
+  show_validation: {<<: *exhibit, seconds: {<<: *table_s, job: 1.7, controls: 0.05}}
   show_calibration: {<<: *exhibit, seconds: {<<: *table_s, job: 3.4}}
   show_memorization:
     {<<: *scanning, memory_mb: {<<: *scan_mb, shard_pairs: 4.0e-4},
@@ -297,7 +298,7 @@ rules:
   show_detection: {min_mb: 3000, seconds: {job: 0.6, samples: 0.01}}
   show_regions: {<<: *exhibit, when: [regions]}
   show_mitigation: {min_mb: 3000}
-  show_inversion: {min_mb: 3000}
+  show_inversion: {min_mb: 3000, seconds: {job: 2.0}}
   show_literature:
     {when: [on_request], threads: [4, 16], scans: true, min_mb: 3000,
      seconds: {job: 3.0, samples: 0.5, samples * corpus_keyframes * compare_content: 4},

@@ -199,6 +199,7 @@ class Quantities:
             "proposals": min(MOST_PROPOSALS, PROPOSED_FRACTION * size.clips),
             "slices": sharding.slices,
             "negatives": self._negatives(corpus),
+            "controls": self._size_of_controls(corpus).clips,
             "samples": sum(samples.clips for samples in self._samples_of(corpus)),
             "motion_variants": self._motion_variants(),
             "refined_frames": FRAMES_PER_RESCORED_QUERY if is_rescored else 1,
