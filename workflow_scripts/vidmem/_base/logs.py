@@ -148,16 +148,19 @@ def cache_warning(logs: Iterable[str]) -> str:
     return ""
 
 
-def progress(items: Iterable[Item], label: str, total: int | None = None, unit: str = "it") -> Iterator[Item]:
+def progress(
+    items: Iterable[Item], label: str, total: int | None = None, unit: str = "it", settled: Callable[[], int] | None = None
+) -> Iterator[Item]:
     """Iterate over items, and tell in the log how far the work is; see Progress.
 
     Args:
         items: things to iterate over.
         total: number of items; None for the length of `items`, if it has one.
+        settled: gives the number of finished items, if the work on one may also finish later ones.
     """
     total = len(items) if total is None and isinstance(items, Sized) else total
     shown, bar = Progress(label, total, unit), BAR.get()
     for done, item in enumerate(bar(items, label, total, unit=unit) if bar else items, 1):
         yield item
-        shown.show(done)
+        shown.show(settled() if settled else done)
     shown.end()

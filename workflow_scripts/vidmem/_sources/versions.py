@@ -112,8 +112,11 @@ class VersionFinder:
         """The versions of many items and of their takes. Each group is grown once, from the first of its items."""
         self.prepare(items)
         groups = []
-        for item in progress(items, "find versions", unit="item"):
+        waiting = set(items)
+        for item in progress(items, "find versions", unit="item", settled=lambda: len(items) - len(waiting)):
+            waiting.discard(item)
             for group in self._around(item):
+                waiting.difference_update(group.members)
                 self._known |= dict.fromkeys(group.members - self._known.keys(), group)
                 groups.append(group)
         return groups

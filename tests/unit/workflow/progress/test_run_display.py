@@ -3,12 +3,14 @@
 import io
 import logging
 import time
+from itertools import islice
 
 import pytest
 from rich.console import Console
 from rich.text import Text
 from snakemake_interface_logger_plugins.common import LogEvent
 
+from vidmem._base import logs
 from vidmem._workflow.estimate.cost import Cost
 from vidmem._workflow.estimate.spans import Span
 from vidmem._workflow.progress.activities import activity
@@ -92,6 +94,13 @@ def test_the_time_left_is_never_below_what_a_running_job_says(tmp_path, label):
     times.done["describe"] = 40
     times.running[1] = Job("score", "", str(tmp_path / "log"), 300.0)
     assert times.left(325.0) == 420
+
+
+def test_an_item_that_settles_later_ones_counts_for_them(monkeypatch, caplog):
+    monkeypatch.setattr(logs, "EVERY_S", 0)
+    with caplog.at_level(logging.INFO, logs.LOGGER.name):
+        next(islice(logs.progress(range(90), "find versions", settled=lambda: 12), 1, None))
+    assert caplog.messages[0].startswith("find versions: 12 of 90")
 
 
 def test_each_set_has_its_own_estimate():
