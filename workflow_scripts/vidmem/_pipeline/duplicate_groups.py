@@ -83,7 +83,7 @@ def _kept_files(run: Results, corpus_name: str, corpus: Corpus, copied: Mapping[
     clips, footage = _with_image_files(clips, section, corpus.footage)
     ranks = dict(zip(clips["clip_id"], map(_promise, clips["provenance"])))
     judge = judge_of(Corpus(corpus.references, footage), Settings(size=tuple(section["size"])))
-    kept = {}
+    kept: dict[str, str] = {}
     for group, (first, *others) in copied.items():
         rivals = [name for name in (*group.tested, *group.overlaps) if video_of(name) != video_of(first)]
         rivals = sorted(rivals, key=ranks.__getitem__, reverse=True)[:MAX_RIVAL_FILES]

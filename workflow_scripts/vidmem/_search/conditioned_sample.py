@@ -156,7 +156,7 @@ class ConditionedSample:
         after = small(self._read(truth, origin.frame + 1, last), shared.within(origin.view.box))
         frames = small(self.frames, shared.within(self._box))
         given = small([self.given], shared)[0]
-        further = [] if self.other_end is None else small([self.other_end], shared.within(self._box))
+        further = [] if self.other_end is None else [small([self.other_end], shared.within(self._box))[0]]
         scores = [0.0]
         for start, step in product(self.starts, steps):
             own = np.arange(max(0, start), len(frames))

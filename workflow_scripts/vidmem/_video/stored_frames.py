@@ -6,6 +6,7 @@ Enlarging is deterministic, so every step sees the same pixels as if the large f
 from __future__ import annotations
 
 import json
+import math
 import tempfile
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager
@@ -54,7 +55,7 @@ def writing_frames(path: Path | str, size: Sequence[int]) -> Iterator[Callable[[
             array = files.enter_context(ArrayWriter(path, (*stored_size, 3), "uint8"))
             waiting.seek(0)
             for shape in shapes:
-                frames = np.frombuffer(waiting.read(np.prod(shape)), np.uint8).reshape(shape)
+                frames = np.frombuffer(waiting.read(math.prod(shape)), np.uint8).reshape(shape)
                 array.append(enlarged(frames, stored_size))
             return array
 
