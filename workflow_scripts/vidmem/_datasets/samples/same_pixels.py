@@ -81,8 +81,8 @@ class Neighbours:
 def find_in(one: Footage, other: Footage) -> str:
     """WHOLE or PART if the frames of one sample are among those of another; else ''.
 
-    Both ends must be found, because separate draws from one input image part as they go on. Of the other frames half will
-    do, because interpolation to an uneven multiple of the rate keeps only some.
+    Both ends must be found, because separate draws from one input image part as they go on. Half of the other frames
+    will do, because interpolation to an uneven multiple of the rate keeps only some.
     """
     own, theirs = (_strip(side) for side in (one, other))
     if not len(own) or not len(theirs):
