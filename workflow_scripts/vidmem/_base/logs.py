@@ -118,7 +118,8 @@ class Progress:
         now = time.monotonic()
         if now - self._last > EVERY_S:
             self._last, rate = now, done / (now - self._began)
-            left = "" if self._total is None or not rate else f", {(self._total - done) / rate:.0f} s left"
+            # The first item tells no rate, because its time may be that of a whole batch.
+            left = "" if self._total is None or done < 2 else f", {(self._total - done) / rate:.0f} s left"
             facts = f"{done} of {self._total or '?'}, {rate:.2f} {self._unit}/s{left}"
             LOGGER.info("%s: %s", self._label, f"{facts}; {more}" if more else facts)
 

@@ -96,6 +96,19 @@ def test_the_time_left_is_never_below_what_a_running_job_says(tmp_path, label):
     assert times.left(325.0) == 420
 
 
+def test_the_first_sample_of_a_batch_tells_no_time_left(tmp_path, monkeypatch, caplog):
+    monkeypatch.setattr(logs, "EVERY_S", 0)
+    with caplog.at_level(logging.INFO, logs.LOGGER.name):
+        list(logs.progress(range(192), "generate"))
+    first, second = caplog.messages[:2]
+    assert "left" not in first
+    assert "left" in second
+    (tmp_path / "log").write_text(f"12:00 INFO {first}\n")
+    times = RunTimes({"generate": 1}, 1, 0.0, {"generate": 60.0})
+    times.running[1] = Job("generate", "", str(tmp_path / "log"), 0.0)
+    assert times.left(11.0) == 49
+
+
 def test_an_item_that_settles_later_ones_counts_for_them(monkeypatch, caplog):
     monkeypatch.setattr(logs, "EVERY_S", 0)
     with caplog.at_level(logging.INFO, logs.LOGGER.name):

@@ -131,7 +131,7 @@ def _remaining(job: Job, expected: float, now: float) -> float:
     """Seconds that a running job still takes: by the rate in its log, by what is expected of it, or else by its age."""
     age, line = now - job.began, last_rate(job.log)
     stated = float(found[1]) if (found := STATED_LEFT.search(line)) else 0.0
-    if (counted := WHOLE_JOB.match(line)) and 0 < int(counted[1]) < int(counted[2]):
+    if (counted := WHOLE_JOB.match(line)) and 1 < int(counted[1]) < int(counted[2]):  # as in Progress.show
         return stated or age * (int(counted[2]) / int(counted[1]) - 1)
     return max(stated, expected - age, OVERRUN * age)
 
