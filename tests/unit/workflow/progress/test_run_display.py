@@ -76,6 +76,15 @@ def test_time_left_begins_with_the_estimate_and_follows_the_pace():
     assert slow.left(240.0) > 150
 
 
+def test_a_rule_with_one_job_is_not_shared_among_the_lanes():
+    to_do, seconds = {"sources": 1, "describe": 16}, {"sources": 600.0, "describe": 60.0}
+    waiting = RunTimes(to_do, 16, 0.0, seconds)
+    assert 660 / 2 < waiting.left(0.0) <= 660
+    finished = RunTimes(to_do, 16, 0.0, seconds)
+    finished.done["sources"] = 1
+    assert 60 <= finished.left(600.0) < 2 * 60
+
+
 def test_a_job_that_overruns_raises_the_time_left(shown):
     display, times, clock, _ = shown
     times.seconds = {"describe": 10.0, "score": 2.0, "all": 0.0}

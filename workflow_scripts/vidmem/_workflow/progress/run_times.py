@@ -103,7 +103,7 @@ class RunTimes:
         """Seconds until the run ends; None if that is not known.
 
         A running job is judged by itself. The estimate of the waiting ones is divided by the pace of the run: the estimated
-        seconds that were done in each of its seconds.
+        seconds that were done in each of its seconds. Both include the lanes that a job leaves idle; see _lane_seconds.
         """
         done = self.done.copy()  # another thread counts
         running = [(kind, job) for job in tuple(self.running.values()) if (kind := self._kind(job))]
@@ -114,12 +114,24 @@ class RunTimes:
             return None
         slowdown = self._slowdown(known)
         remaining = [_remaining(job, slowdown * known[kind], now) for kind, job in running]
-        finished = sum(count * known.get(kind, 0.0) for kind, count in done.items())
+        work = self._lane_seconds(known)
+        finished = sum(count * work.get(kind, 0.0) for kind, count in done.items())
         for (kind, job), seconds in zip(running, remaining):
-            finished += known[kind] * (now - job.began) / max(now - job.began + seconds, 1e-9)
+            finished += work[kind] * (now - job.began) / max(now - job.began + seconds, 1e-9)
         pace = (finished + PRIOR_S * self.lanes) / (now - self.began + PRIOR_S)
-        waiting = sum(count * known[kind] for kind, count in (open_jobs - Counter(kind for kind, _ in running)).items())
+        waiting = sum(count * work[kind] for kind, count in (open_jobs - Counter(kind for kind, _ in running)).items())
         return max([waiting / pace + sum(remaining) / max(1, len(remaining)), *remaining])
+
+    def _lane_seconds(self, estimates: Mapping[str, float]) -> dict[str, float]:
+        """The estimated seconds of each kind of job, plus those for which it leaves other lanes idle.
+
+        A rule with fewer jobs than lanes leaves the others idle, or other rules fill them. Midway is at most twice off.
+        """
+        jobs: Counter[str] = Counter()
+        for kind, count in self.to_do.items():
+            jobs[rule_of(kind)] += count
+        idle = {rule: max(0.0, self.lanes / max(1, count) - 1) for rule, count in jobs.items()}
+        return {kind: seconds * (1 + idle[rule_of(kind)] / 2) for kind, seconds in estimates.items()}
 
     def _slowdown(self, estimates: Mapping[str, float]) -> float:
         """How many times their estimate the finished jobs took."""
