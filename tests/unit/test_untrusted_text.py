@@ -11,8 +11,8 @@ from trainer_folders import encoded, fill, read_all, view
 from vidmem._base.lists import delimited
 from vidmem._base.lists.list_files import read_list
 from vidmem._base.text import as_markdown
-from vidmem._report.coverage import _lost_captions
-from vidmem._report.pages.rendering import _packed
+from vidmem._report.coverage import lost_captions
+from vidmem._report.pages.rendering import packed
 
 
 @pytest.mark.parametrize("text", ["__init__ *sks* ~~a~~", "_a_b_ `c` [d](e) ![f](g)", "<b>&amp; a\\*b | #1", "**a_"])
@@ -22,7 +22,7 @@ def test_markdown_shows_a_name_as_it_is(text):
 
 
 def test_the_data_of_a_page_has_no_mark_that_turns_text_around():
-    assert json.loads(_packed({"file": "a\u202eb\u2067 \\u202e שלום"})) == {"file": "a\ufffdb\ufffd \\u202e שלום"}
+    assert json.loads(packed({"file": "a\u202eb\u2067 \\u202e שלום"})) == {"file": "a\ufffdb\ufffd \\u202e שלום"}
 
 
 def test_a_long_row_is_not_taken_apart_as_a_possible_header(tmp_path, monkeypatch):
@@ -50,4 +50,4 @@ def test_captions_that_cannot_be_decoded_are_counted_and_named(tmp_path):
     fill(tmp_path, {"a.txt": "a cat", "b.txt": "красная машина".encode("cp1251"), "c.txt": b"a\x01cat"})
     clips = pd.DataFrame([row for row, _ in read_all(tmp_path).values()])
     expected = {"n": 2, "file": "b.png", "reason": "it is in an unknown encoding"}
-    assert _lost_captions([clips[2:], clips[:2]]) == {"lost_captions": expected}
+    assert lost_captions([clips[2:], clips[:2]]) == {"lost_captions": expected}

@@ -61,7 +61,7 @@ def coverage_of(run: Results, name: str) -> dict[str, Any]:
         generated = _of_windows(
             ClipShards.of(samples), lambda ids: (one.item for one in list_made(name, model) if one.item.clip_id in ids)
         )
-    generated |= unread_keys([samples]) | _excluded([model]) | unsplit_sheets(samples) | _lost_captions([samples])
+    generated |= unread_keys([samples]) | _excluded([model]) | unsplit_sheets(samples) | lost_captions([samples])
     generated |= left_out_of_samples(name, model, samples)
     return real | {"generated": generated} | _how_compared(run, corpus) | part_key(run, corpus)
 
@@ -77,7 +77,7 @@ def _of_corpus(run: Results, corpus: str) -> dict[str, Any]:
     sources = run.settings["corpora"][corpus]["sources"]
     training = (clips[clips["split"].isin(REFERENCE_SPLITS)] for clips in shards.each("split", "reason", "provenance"))
     absent = unread_keys(training) | _excluded(source for source in sources if source["split"] != "heldout")
-    absent |= _lost_captions(shards.each("clip_id", "status", "reason", "provenance"))
+    absent |= lost_captions(shards.each("clip_id", "status", "reason", "provenance"))
     if any(map(has_own_files, sources)):
         absent |= left_out_of_training(shards.each("split", "reason", "provenance"))
     if is_whole(run.settings):
@@ -226,7 +226,7 @@ def unsplit_sheets(samples: pd.DataFrame) -> dict[str, Any]:
     return {"unsplit_sheets": {"n": len(files), "file": min(files)}} if files else {}
 
 
-def _lost_captions(parts: Iterable[pd.DataFrame]) -> dict[str, Any]:
+def lost_captions(parts: Iterable[pd.DataFrame]) -> dict[str, Any]:
     """The key `lost_captions`: how many usable items have a caption that cannot be read, and the first; {} for none."""
     count = 0
     first: tuple[str, str] | None = None

@@ -61,7 +61,7 @@ def _with_visible_marks(text: str) -> str:
     return text
 
 
-def _packed(value: Any) -> str:
+def packed(value: Any) -> str:
     """A value as the text of a script element: JSON, or base64 of its gzip where that is long."""
     text = htmlsafe_json_dumps(value, dumps=_visible_json)
     return text if len(text) < _LONGEST_JSON else base64.b64encode(gzip.compress(text.encode(), 6, mtime=0)).decode()
@@ -83,7 +83,7 @@ def _environment() -> jinja2.Environment:
     environment.filters |= {"percent": percent, "region_sentence": region_sentence, "clock": clock, "place": match_sentence}
     environment.filters |= {"to_review": to_review, "short_name": short_name, "pooled_label": pooled_label}
     environment.filters |= {"answer": answer_of, "rates": rates_of, "advice": advice, "over_training": over_training}
-    environment.filters |= {"answer_text": answer_text, "notes": notes_on, "steps_question": steps_question, "packed": _packed}
+    environment.filters |= {"answer_text": answer_text, "notes": notes_on, "steps_question": steps_question, "packed": packed}
     environment.filters |= {"merged_notes": merged_notes, "note_texts": notes_of, "common": common_to}
     environment.filters |= {"thresholds": thresholds_in_words, "out_of_scope": out_of_scope}
     environment.tests["of_images"] = is_of_images
