@@ -55,6 +55,15 @@ def test_the_work_of_a_rule_does_not_depend_on_its_shards():
         assert (amounts["job"], amounts["keyframes * describe"]) == (shards, pytest.approx(18_000))
 
 
+def test_images_are_not_counted_in_the_search_for_real_motion(tmp_path):
+    (tmp_path / "mixed").mkdir()
+    for number in range(40):
+        (tmp_path / "mixed" / f"{number}.{'mp4' if number < 10 else 'png'}").write_bytes(b"not read")
+    model = CostModel(sized(films(sources=[{"kind": "folder", "path": "mixed", "split": "member"}])))
+    amounts = {term.quantity: term.amount for term in model.terms("search_real_motion")}
+    assert amounts["video_share * queries"] == pytest.approx(10)
+
+
 def test_a_request_follows_the_corpus_the_threads_the_attempt_and_the_profile():
     model = CostModel(paper_audit())
     request = Requests(model).of_job

@@ -205,7 +205,7 @@ rules:
      memory_mb: {<<: *motion_mb, motion_index_mb: 1}}
   search_real_motion:
     {wildcard: corpus, split: part, when: [whole], min_mb: 4000,
-     seconds: {job: 0.3, queries: 0.29, corpus_pairs * large: 9.0e-7, corpus_pairs * not large * load_motion: 1,
+     seconds: {job: 0.3, video_share * queries: 0.29, corpus_pairs * large: 9.0e-7, corpus_pairs * not large * load_motion: 1,
                query_pairs * corpus_pairs * motion_variants * scans_motion * compare_motion: 1},
      memory_mb: *motion_mb}
 

@@ -199,6 +199,7 @@ class Quantities:
             "proposals": min(MOST_PROPOSALS, PROPOSED_FRACTION * size.clips),
             "slices": sharding.slices,
             "negatives": self._negatives(corpus),
+            "video_share": 1 - sharding.size.images / max(1, sharding.size.items),
             "controls": self._size_of_controls(corpus).clips,
             "samples": sum(samples.clips for samples in self._samples_of(corpus)),
             "motion_variants": self._motion_variants(),
