@@ -67,6 +67,21 @@ def test_simple_images_are_versions_of_their_copies_and_not_of_each_other(draw):
     assert all(link(image, planted(image)).is_version for image in images)
 
 
+def book(*emblem):
+    """An icon of 16 pixels, with faint lines between some points on its cover."""
+    pixels = np.full((16, 16, 3), 255, np.uint8)
+    pixels[:, 2:14] = 20, 12, 8
+    pixels[1:13, 3:13] = 80, 50, 30
+    pixels[13:15, 4:13] = 230, 190, 110
+    pixels[14:, 6] = 200, 20, 20
+    return cv2.polylines(pixels, [np.array(emblem)], False, (150, 105, 70))
+
+
+def test_tiny_icons_that_differ_only_in_their_centre_are_versions():
+    """Otherwise they are each other's rivals, and a copy of one of them does not verify."""
+    assert link(book((8, 3), (8, 10), (8, 5), (5, 5), (11, 5)), book((5, 3), (11, 3), (5, 9), (11, 9))).is_version
+
+
 def gesture(end=0, has_late_caption=False):
     """A figure walks for two seconds. In the second one, a small part of it moves aside by `end` pixels."""
     frames = [with_patch(0, 60, 10 + 8 * min(number, 12), 70, 50) for number in range(16)]

@@ -33,7 +33,7 @@ from .._duplicates.compare.shared_footage import (
     shared_footage,
 )
 from .._duplicates.compare.surroundings import is_compiled
-from .._duplicates.compare.views import View, closest_view, may_register, usual_views
+from .._duplicates.compare.views import View, closest_view, usual_views
 from .._extract.indexing import Features
 from .._verify.agreement import MIN_CHANGE_EVIDENCE
 from .._verify.moments import SAMPLE_REACH_S, SOURCE_REACH_S, Moment
@@ -87,8 +87,6 @@ def link_between(one: Features, other: Features) -> Link | None:
 def one_picture(one: Image, other: Image) -> View | None:
     """The view under which two frames are one picture; None if there is none."""
     are_tiny = one.is_tiny, other.is_tiny  # their graphics cannot be told from content
-    if all(are_tiny) and not may_register(one, other):  # nearly every tiny image has look-alikes
-        return None
     if any(are_tiny) and (view := closest_view(one, other)).is_nearly_equal:
         return view
     if all(are_tiny):

@@ -4,13 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from functools import cached_property
-from itertools import chain
 
 import cv2
 import numpy as np
 
 from ..._align.images import DETAIL_SIGMAS, Image, scaling
-from ..._align.in_space import closeness_of, overlay, overlay_by_boxes, overlay_by_keypoints, polish_overlay
+from ..._align.in_space import closeness_of, overlay, overlay_by_boxes, polish_overlay
 from ..._align.keypoints import MIN_INLIERS
 from ..._align.overlays import EQUAL_CORRELATION, MIN_CORRELATION_WITHOUT_KEYPOINTS, MIN_SCENE_AREA, Overlay, at_contrast_of
 from ..._verify.colours import is_recoloured_drawing
@@ -24,8 +23,6 @@ SEARCH_SIDE = 40
 """Pixels along a side of the frames in that search."""
 CENTRE = Box(0.2, 0.2, 0.6, 0.6)
 """The part of a frame that is sought in the other one."""
-MIN_CENTRE_CORRELATION = 0.65
-"""Correlation with which it is found in every version among the tiny images of ciFAIR. One look-alike in seven has as much."""
 MAX_UNSEEN = 0.02
 """Share of a frame that may lie outside another which still shows all of it. Encoders round the sides of a video."""
 MIN_MARGIN = 0.02
@@ -146,15 +143,6 @@ def closest_view(one: Image, other: Image) -> View:
         _, box, mirrored = max(_places_of_centre(one, other))
         found = max(found, View.of(overlay_by_boxes(one, other, CENTRE, box, mirrored)), key=closeness_of)
     return found.polished()
-
-
-def may_register(one: Image, other: Image) -> bool:
-    """Whether a closest_view of two tiny frames is worth its cost: the centre of one lies in the other, or keypoints fit."""
-    places = chain(_places_of_centre(one, other), _places_of_centre(other, one))
-    if any(correlation >= MIN_CENTRE_CORRELATION for correlation, _, _ in places):
-        return True
-    fitted = overlay_by_keypoints(one, other)
-    return fitted is not None and fitted.inliers >= MIN_INLIERS
 
 
 def pixel_warp(view: Overlay, shapes: tuple[tuple[int, ...], tuple[int, ...]]) -> np.ndarray:
