@@ -19,7 +19,7 @@ import cv2
 import numpy as np
 
 import vidmem
-from vidmem._extract import descriptors
+from vidmem._audit.extract import descriptors
 
 N_OTHERS = 100
 N_COPIES = 5

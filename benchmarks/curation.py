@@ -24,6 +24,12 @@ from scipy.sparse.csgraph import connected_components
 sys.path.insert(0, str(Path(__file__).parents[1] / "workflow_scripts"))
 
 from real_sets.reposting import EDITS, repost
+from vidmem._audit.extract.indexing import Describer, Features, index_video, save_indexed
+from vidmem._audit.pipeline.curation.caption_tiles import collect_targets, compare_tile, ngram_weights
+from vidmem._audit.pipeline.curation.clusters import Clusters
+from vidmem._audit.pipeline.curation.links import link_blocks
+from vidmem._audit.pipeline.curation.pooling import LOWEST_THRESHOLD, Block, draw_sample, pool_block
+from vidmem._audit.search.references import ReferenceShards
 from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._base.logs import LOGGER
 from vidmem._base.store import load_table, save_table, save_table_parts
@@ -31,13 +37,7 @@ from vidmem._base.table_parts import StoredParts
 from vidmem._datasets.items.item import Item, Place
 from vidmem._datasets.reading import Wanted
 from vidmem._datasets.recording import Recording
-from vidmem._extract.indexing import Describer, Features, index_video, save_indexed
 from vidmem._models.prompts.captions import letter_vectors
-from vidmem._pipeline.curation.caption_tiles import collect_targets, compare_tile, ngram_weights
-from vidmem._pipeline.curation.clusters import Clusters
-from vidmem._pipeline.curation.links import link_blocks
-from vidmem._pipeline.curation.pooling import LOWEST_THRESHOLD, Block, draw_sample, pool_block
-from vidmem._search.references import ReferenceShards
 
 WANTED = Wanted(16, (256, 256), 8, "crop", max_damaged=0.25)
 SIMILARITY = 0.65

@@ -23,17 +23,17 @@ import torch
 ROOT = Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(ROOT / "workflow_scripts"))
 
+from vidmem._audit.extract.descriptors import PRESETS, describe_frames, load_encoder
+from vidmem._audit.search.scores import prompt_verdicts
 from vidmem._base.logs import progress
 from vidmem._base.seeding import torch_stream
 from vidmem._base.statistics import IntervalRule, tpr_at_fpr
 from vidmem._base.store import load_table, load_tables
-from vidmem._detection.evaluation import combined_scores
-from vidmem._extract.descriptors import PRESETS, describe_frames, load_encoder
 from vidmem._models.generation.baselines import guidance_curvature
 from vidmem._models.generation.guidance import GuidancePass
 from vidmem._models.generation_spec import GenerationSpec
 from vidmem._models.loading import load_pipeline
-from vidmem._search.scores import prompt_verdicts
+from vidmem._video_paper.detection.evaluation import combined_scores
 
 LISTS = ("gameplay", "film", "photographs")
 GUIDANCE, STEPS, BATCH, FRAMES, RATE = 1.5, 20, 8, 8, 0.01

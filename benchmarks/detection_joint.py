@@ -20,8 +20,8 @@ import pandas as pd
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "workflow_scripts"))
 
 from vidmem._base.statistics import IntervalRule, auc, tpr_at_fpr
-from vidmem._detection.detectors import guard_scores
-from vidmem._detection.standard_scores import fit_scales, standard_scores
+from vidmem._video_paper.detection.detectors import guard_scores
+from vidmem._video_paper.detection.standard_scores import fit_scales, standard_scores
 
 QUANTITIES = ["content", "stability"]
 COPY, OFTEN, RATE = 0.5, 16, 0.01

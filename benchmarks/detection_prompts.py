@@ -16,16 +16,16 @@ import numpy as np
 import pandas as pd
 from detection_estimators import FRAMES, GUIDANCE, ROOT, listed_prompts
 
+from vidmem._audit.extract.clip_features import frame_rows
+from vidmem._audit.extract.descriptors import PRESETS, describe_frames, load_encoder
 from vidmem._base.clip_table import REFERENCE_SPLITS, usable
 from vidmem._base.logs import progress
 from vidmem._base.store import load_table
-from vidmem._extract.clip_features import frame_rows
-from vidmem._extract.descriptors import PRESETS, describe_frames, load_encoder
-from vidmem._metrics.content import gsscd
 from vidmem._models.generation.adapter import PipelineAdapter, Request
 from vidmem._models.generation.guidance import GuidanceRecorder, guidance_magnitudes
 from vidmem._models.generation.readings import probing
 from vidmem._models.generation_spec import GenerationSpec
+from vidmem._video_paper.method.content import gsscd
 
 PRESET = PRESETS["sscd-160"]
 """Descriptors of the default audit."""

@@ -20,18 +20,18 @@ import yaml
 ROOT = Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(ROOT / "workflow_scripts"))
 
+from vidmem._audit.extract.clip_features import listed_features
+from vidmem._audit.extract.indexing import Describer
+from vidmem._audit.search.pairing import MATCHED
 from vidmem._base.clip_table import REFERENCE_SPLITS, usable
 from vidmem._base.seeding import torch_stream
 from vidmem._base.statistics import auc
 from vidmem._base.store import load_table
 from vidmem._datasets.clip_frames import Frames
-from vidmem._extract.clip_features import listed_features
-from vidmem._extract.indexing import Describer
-from vidmem._metrics.content import gsscd
 from vidmem._models.generation.adapter import adapter_of
 from vidmem._models.generation.shard import clip_id_of, requests_of
-from vidmem._report.exhibits.paper_protocol import THRESHOLDS
-from vidmem._search.pairing import MATCHED
+from vidmem._video_paper.exhibits.protocol import THRESHOLDS
+from vidmem._video_paper.method.content import gsscd
 
 MODEL = "reference-text"
 CORPUS = "corpus-default"

@@ -15,9 +15,9 @@ import numpy as np
 import pandas as pd
 from detection_estimators import OF_ONE_NOISE, ROOT, frame_contrast, replayed
 
+from vidmem._audit.extract.descriptors import PRESETS, describe_frames, load_encoder
+from vidmem._audit.report.exhibits.figures import HELDOUT, MEMBER, STYLE, UNRELATED, plain_text, save_figure
 from vidmem._base.statistics import auc
-from vidmem._extract.descriptors import PRESETS, describe_frames, load_encoder
-from vidmem._report.exhibits.figures import HELDOUT, MEMBER, STYLE, UNRELATED, plain_text, save_figure
 
 SHOWN = 6
 

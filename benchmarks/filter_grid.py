@@ -19,13 +19,13 @@ import pandas as pd
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "workflow_scripts"))
 
+from vidmem._audit.calibrate.control_plan import expected_answers
+from vidmem._audit.extract.clip_features import load_features, motion_features
+from vidmem._audit.search.exact_motion import clip_scores, motion_block
 from vidmem._base.store import load_table
-from vidmem._calibrate.control_plan import expected_answers
-from vidmem._extract.clip_features import load_features, motion_features
-from vidmem._metrics.motion import COSINES
 from vidmem._metrics.motion_rule import MotionRule
-from vidmem._metrics.natural_motion import NaturalMotionFilter
-from vidmem._search.exact_motion import clip_scores, motion_block
+from vidmem._video_paper.method.motion import COSINES
+from vidmem._video_paper.method.natural_motion import NaturalMotionFilter
 
 STATIC = (0.005, 0.01, 0.02)
 AFFINE = (0.5, 0.6, 0.65, 0.7, 0.8, 0.9)

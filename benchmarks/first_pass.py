@@ -18,7 +18,7 @@ import av
 import cv2
 import numpy as np
 
-from vidmem._extract.descriptors import PRESETS, describer
+from vidmem._audit.extract.descriptors import PRESETS, describer
 from vidmem._video.frames import fit_frames
 
 SIZES = (288, 160, 128, 96)

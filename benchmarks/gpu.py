@@ -42,8 +42,8 @@ TOLERANCE = 5.0
 ROOT = Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(ROOT / "workflow_scripts"))
 
-from vidmem._extract.descriptors import PRESETS, describe_frames, load_encoder, normalise
-from vidmem._extract.flow import clip_flows, load_estimator
+from vidmem._audit.extract.descriptors import PRESETS, describe_frames, load_encoder, normalise
+from vidmem._audit.extract.flow import clip_flows, load_estimator
 from vidmem._models.generation.adapter import GenerationSpec, PipelineAdapter, Request
 from vidmem._weights.fetch import fetch_weights
 from vidmem.errors import VidmemError
@@ -193,7 +193,7 @@ def described(name: str, weights: Path, device: str, frames: np.ndarray) -> tupl
 def flow(sizes: dict, device: str) -> Measured:
     from safetensors.torch import save_file
 
-    from vidmem._extract.flow import raft_network
+    from vidmem._audit.extract.flow import raft_network
 
     with tempfile.TemporaryDirectory() as folder:
         network = raft_network(sizes["raft"].replace("-", "_"))
@@ -206,7 +206,7 @@ def flow(sizes: dict, device: str) -> Measured:
 
 
 def search(sizes: dict, device: str) -> Measured:
-    from vidmem._search.exact_gpu import search_clips_gpu
+    from vidmem._audit.search.exact_gpu import search_clips_gpu
 
     stream, frames = np.random.default_rng(0), 16
     references = normalise(stream.standard_normal((sizes["references"], 512), dtype=np.float32)).astype(np.float16)
@@ -255,8 +255,8 @@ def index(sizes: dict, device: str) -> Measured:
 
 def searched(factory: str, vectors: np.ndarray, queries: np.ndarray, device: str) -> tuple[np.ndarray, str]:
     """Nearest vector of every query in an index made on a device, and the seconds of every step."""
-    from vidmem._search.faiss_gpus import from_gpus, to_gpus
-    from vidmem._search.faiss_index import add_vectors, train_index
+    from vidmem._audit.search.faiss_gpus import from_gpus, to_gpus
+    from vidmem._audit.search.faiss_index import add_vectors, train_index
 
     gpu = device != "cpu"
     trained, training = timed(device, train_index, 512, factory, vectors[: len(vectors) // 4], "nprobe=16", gpu)
@@ -271,9 +271,9 @@ def inversion(sizes: dict, device: str) -> Measured:
     """Images an hour of the engine on a pixel model of the size of DDPM's for CIFAR-10, all of which fail every check."""
     from diffusers import DDIMPipeline, DDIMScheduler, UNet2DModel
 
-    from vidmem._models.inversion.adapters import InvertibleModel
-    from vidmem._models.inversion.engine import Inverter, Target
-    from vidmem._models.inversion.plans import PRESETS as PLANS
+    from vidmem._invmm.method.adapters import InvertibleModel
+    from vidmem._invmm.method.engine import Inverter, Target
+    from vidmem._invmm.method.plans import PRESETS as PLANS
 
     torch.manual_seed(0)
     blocks = ("DownBlock2D", "AttnDownBlock2D", "DownBlock2D", "DownBlock2D")

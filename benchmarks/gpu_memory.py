@@ -8,7 +8,7 @@ sys.path[:0] = [str(Path(__file__).parents[1] / folder) for folder in ("workflow
 
 from real_sizes import extraction, shipped
 from real_sizes.hollow_gpu import HollowGpu
-from vidmem._search.exact_gpu import QUERY_ROWS, ROWS
+from vidmem._audit.search.exact_gpu import QUERY_ROWS, ROWS
 
 
 def print_row(*cells: object) -> None:

@@ -18,13 +18,13 @@ import torch
 ROOT = Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(ROOT / "workflow_scripts"))
 
-from vidmem._detection.detectors import Detector
-from vidmem._detection.guard import Guard
 from vidmem._models.generation.attention import AttentionReader
 from vidmem._models.generation.guidance import GuidanceRecorder
 from vidmem._models.generation.readings import AttentionQuantities
 from vidmem._models.generation_spec import GenerationSpec
 from vidmem._models.loading import load_pipeline
+from vidmem._tools.mitigation.guard import Guard
+from vidmem._video_paper.detection.detectors import Detector
 
 CALL = {"num_frames": 8, "height": 32, "width": 32, "num_inference_steps": 20, "guidance_scale": 1.5, "output_type": "np"}
 

@@ -31,10 +31,10 @@ from scipy.stats import spearmanr
 
 from vidmem._base.clip_table import usable
 from vidmem._datasets.clip_frames import Frames
-from vidmem._models.inversion.adapters import InvertibleModel
-from vidmem._models.inversion.engine import Inverter, Target
-from vidmem._models.inversion.inputs import load_describer
-from vidmem._models.inversion.plans import PRESETS, InversionPlan
+from vidmem._invmm.method.adapters import InvertibleModel
+from vidmem._invmm.method.engine import Inverter, Target
+from vidmem._invmm.method.inputs import load_describer
+from vidmem._invmm.method.plans import PRESETS, InversionPlan
 
 MODEL = Path(__file__).resolve().parents[1] / "reference_models/unconditional-image"
 EACH = {64: 15, 16: 12, 4: 12, 1: 8, 0: 13}

@@ -29,11 +29,11 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "workflow_scripts")
 
 from diffusers import DDIMPipeline, DDIMScheduler, StableDiffusionPipeline, UNet2DModel
 
+from vidmem._invmm.method.adapters import InvertibleModel
+from vidmem._invmm.method.engine import Inverter, Target
+from vidmem._invmm.method.plans import PRESETS, InversionPlan, WeightRule
 from vidmem._models.families.autoencoder import PatchAutoencoder
 from vidmem._models.families.reference import build_pipeline
-from vidmem._models.inversion.adapters import InvertibleModel
-from vidmem._models.inversion.engine import Inverter, Target
-from vidmem._models.inversion.plans import PRESETS, InversionPlan, WeightRule
 
 
 def pixel_pipeline(widths: tuple[int, ...]) -> DDIMPipeline:

@@ -27,7 +27,7 @@ sys.path[:0] = [str(ROOT / "workflow_scripts"), str(ROOT / "tests/support")]
 import vidmem
 from text_parts import t5_tokenizer, umt5_encoder
 from vidmem._base.statistics import IntervalRule
-from vidmem._models.inversion.outcome import ranks
+from vidmem._invmm.method.outcome import ranks
 
 COPIES = (64, 16, 4, 1)
 FRAMES, SIDE, RATE, SHIFT = 5, 32, 16, 3.0

@@ -18,13 +18,13 @@ import yaml
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "workflow_scripts"))
 
+from vidmem._audit.extract.clip_features import load_features, reference_clips
+from vidmem._audit.search.exact_motion import clip_scores
+from vidmem._audit.search.motion_matches import block_of
 from vidmem._base.clip_table import query_clips
 from vidmem._config.completion import complete_config
 from vidmem._config.schema import load_schema
-from vidmem._extract.clip_features import load_features, reference_clips
 from vidmem._metrics.motion_rule import MotionRule
-from vidmem._search.exact_motion import clip_scores
-from vidmem._search.motion_matches import block_of
 
 ROOT = Path(__file__).resolve().parents[1]
 DEPTHS = (1, 5, 20)

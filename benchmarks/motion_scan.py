@@ -21,14 +21,14 @@ import pandas as pd
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "workflow_scripts"))
 
+from vidmem._audit.search.motion_matches import block_of, nearest_motion
+from vidmem._audit.search.references import ReferenceShards
 from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._base.identity import shard_of
 from vidmem._base.store import ArrayWriter, save_table
 from vidmem._metrics.background import NUMBERS, fit_background, pooled_fields, save_background
-from vidmem._metrics.flow_measures import flow_features
 from vidmem._metrics.motion_comparison import MotionComparison
-from vidmem._search.motion_matches import block_of, nearest_motion
-from vidmem._search.references import ReferenceShards
+from vidmem._video_paper.method.flow_measures import flow_features
 
 PAIRS, GRID, SHARD = 7, 64, 1000
 MOTION = {"metric": "wofs_k", "k": 3, "cosine": "field", "pairing": "max", "filter": {}, "views": ["mirrored", "cropped"]}

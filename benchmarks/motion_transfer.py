@@ -19,21 +19,21 @@ from dataclasses import fields
 import numpy as np
 import pandas as pd
 
+from vidmem._audit.extract.clip_features import ClipFeatures
+from vidmem._audit.pipeline.extract import extract
+from vidmem._audit.pipeline.records import Settings, Video
+from vidmem._audit.search.motion_search import search_motion_set
+from vidmem._audit.search.references import OpenReferences
 from vidmem._datasets.items.item import VIDEO_SUFFIXES, Item, Place
 from vidmem._datasets.reading import wanted_of
 from vidmem._datasets.recording import Recording
-from vidmem._extract.clip_features import ClipFeatures
 from vidmem._metrics.background import fit_background
 from vidmem._metrics.cofs import THRESHOLD, evidence_of
-from vidmem._metrics.flow_measures import FlowFeatures
 from vidmem._metrics.motion_comparison import MotionComparison
 from vidmem._metrics.motion_rule import MotionRule
-from vidmem._metrics.natural_motion import PAPER_FILTER, NaturalMotionFilter
 from vidmem._metrics.registry import searched_metrics
-from vidmem._pipeline.extract import extract
-from vidmem._pipeline.records import Settings, Video
-from vidmem._search.motion_search import search_motion_set
-from vidmem._search.references import OpenReferences
+from vidmem._video_paper.method.flow_measures import FlowFeatures
+from vidmem._video_paper.method.natural_motion import PAPER_FILTER, NaturalMotionFilter
 
 CORPUS = {"frames": 16, "size": [256, 256], "min_information": 0, "max_damaged": 1}
 RULE = MotionRule(filter=NaturalMotionFilter(0.005, 0.65, 0.1), views=("mirrored", "cropped"))

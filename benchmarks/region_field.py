@@ -19,9 +19,9 @@ sys.path[:0] = [str(Path(__file__).resolve().parents[1] / "workflow_scripts"), s
 
 from motion_field import cut
 
-from vidmem._calibrate.region_controls import REGION_CONTROLS, part_copy
-from vidmem._extract.descriptors import PRESETS, describer
-from vidmem._search.sharpen import sharpen
+from vidmem._audit.calibrate.region_controls import REGION_CONTROLS, part_copy
+from vidmem._audit.extract.descriptors import PRESETS, describer
+from vidmem._audit.search.sharpen import sharpen
 from vidmem._video.regions import FRAME, RegionPlan, overlap_of
 
 SIDE, FRAMES = 256, 2

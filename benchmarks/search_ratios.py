@@ -19,12 +19,12 @@ import numpy as np
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "workflow_scripts"))
 
-from vidmem._extract.descriptors import normalise
+from vidmem._audit.extract.descriptors import normalise
+from vidmem._audit.search.exact import search_clips, search_exact, stream_blocks
+from vidmem._audit.search.exact_motion import MotionBlock, motion_block, search_motion
 from vidmem._metrics.background import GRID, fit_background, pooled_fields
-from vidmem._metrics.flow_measures import FlowFeatures
 from vidmem._metrics.motion_rule import MotionRule
-from vidmem._search.exact import search_clips, search_exact, stream_blocks
-from vidmem._search.exact_motion import MotionBlock, motion_block, search_motion
+from vidmem._video_paper.method.flow_measures import FlowFeatures
 
 PAIRS, GRIDS, K = 7, (64, GRID), 3
 RULE = MotionRule(K)

@@ -11,8 +11,8 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "workflow_scripts"))
 
+from vidmem._audit.extract.clip_features import load_features
 from vidmem._compat.forwarding.old_synthetic import fit_spectrum, save_spectrum
-from vidmem._extract.clip_features import load_features
 
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)

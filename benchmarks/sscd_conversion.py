@@ -33,7 +33,7 @@ import torch
 from PIL import Image
 
 from sscd_layout import Sscd, describe, stand_in
-from vidmem._extract.descriptors import PRESETS, load_encoder
+from vidmem._audit.extract.descriptors import PRESETS, load_encoder
 from vidmem._weights.sscd import check, network
 from vidmem._weights.sscd.converted_file import CALIBRATIONS
 from vidmem._weights.sscd.torchscript import read_tensors

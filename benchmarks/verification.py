@@ -17,15 +17,15 @@ import numpy as np
 import pandas as pd
 from PIL import Image
 
+from vidmem._audit.decide.evidence import Copies
+from vidmem._audit.extract.descriptors import PRESETS
+from vidmem._audit.extract.indexing import Describer, Features, as_set
+from vidmem._audit.pipeline.records import Corpus, Matches, Queries, Settings
+from vidmem._audit.pipeline.verify import verify
+from vidmem._audit.search.references import OpenReferences
+from vidmem._audit.verify.candidates import look_up
+from vidmem._audit.verify.rivals import COMPARED_ITEMS
 from vidmem._datasets.recording import Recording
-from vidmem._decide.evidence import Copies
-from vidmem._extract.descriptors import PRESETS
-from vidmem._extract.indexing import Describer, Features, as_set
-from vidmem._pipeline.records import Corpus, Matches, Queries, Settings
-from vidmem._pipeline.verify import verify
-from vidmem._search.references import OpenReferences
-from vidmem._verify.candidates import look_up
-from vidmem._verify.rivals import COMPARED_ITEMS
 from vidmem._weights.fetch import fetch_weights
 
 PRESET, SIZE, AUDITS, COPIES = "sscd-distilled-160", (32, 32), 10_000, 1000

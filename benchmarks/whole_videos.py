@@ -25,7 +25,7 @@ import av
 import numpy as np
 import pandas as pd
 
-from vidmem._extract.descriptors import PRESETS, describer
+from vidmem._audit.extract.descriptors import PRESETS, describer
 from vidmem._weights.fetch import fetch_weights
 
 

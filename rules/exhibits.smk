@@ -2,7 +2,7 @@
 
 Takes: what earlier stages computed: scores, matches, features and frames of every set of clips, thresholds, probes, inversions.
 Makes: a job for each subject, such as memorization, with its tables and figures.
-A subject is a module in workflow_scripts/vidmem/_report/exhibits; catalogue.py there says which one makes which table and figure.
+workflow_scripts/vidmem/_audit/report/exhibits/catalogue.py says which subject makes which table and figure, and in which module.
 """
 
 
@@ -52,7 +52,7 @@ for subject, files in FILES.items():
             subject=subject,
             settings={section: config[section] for section in SECTIONS.get(subject, JUDGED)} | {"_judged": True},
             listed=digest_files(*audit.label_files) if "labels" in SECTIONS.get(subject, []) else "",
-            code=digest_of("make_exhibits", f"_report/exhibits/{subject}"),
+            code=digest_of("make_exhibits", exhibits.module_of(subject)),
         script:
             "../workflow_scripts/make_exhibits.py"
 

@@ -4,17 +4,17 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
+from vidmem._audit.extract.clip_features import listed_features
+from vidmem._audit.pipeline import calibrate as step
+from vidmem._audit.pipeline.files import stated_footage
+from vidmem._audit.pipeline.records import Calibration, Corpus, Negatives, Queries, Settings
+from vidmem._audit.pipeline.scans import scans_of
+from vidmem._audit.pipeline.settings import section_of, start_job
+from vidmem._audit.search.references import ReferenceShards
+from vidmem._audit.sources.table import Sources
 from vidmem._base.store import load_tables, save_json, save_table
 from vidmem._datasets.clip_frames import Frames
-from vidmem._extract.clip_features import listed_features
 from vidmem._metrics.motion_comparison import MotionComparison
-from vidmem._pipeline import calibrate as step
-from vidmem._pipeline.files import stated_footage
-from vidmem._pipeline.records import Calibration, Corpus, Negatives, Queries, Settings
-from vidmem._pipeline.scans import scans_of
-from vidmem._pipeline.settings import section_of, start_job
-from vidmem._search.references import ReferenceShards
-from vidmem._sources.table import Sources
 
 
 def calibrate(inputs, calibration, block, motion, both: bool, seed: int, scores: Path, thresholds: Path, settings=None) -> None:

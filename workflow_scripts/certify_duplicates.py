@@ -2,12 +2,12 @@
 
 from typing import Any
 
+from vidmem._audit.pipeline.files import listed_corpus
+from vidmem._audit.pipeline.settings import start_job
+from vidmem._audit.search.faiss_index import open_for_search
+from vidmem._audit.search.index_recall import CertifiedIndex
 from vidmem._base.store import save_json
-from vidmem._pipeline.duplicates import index_recall
-from vidmem._pipeline.files import listed_corpus
-from vidmem._pipeline.settings import start_job
-from vidmem._search.faiss_index import open_for_search
-from vidmem._search.index_recall import CertifiedIndex
+from vidmem._tools.duplicates.search import index_recall
 
 if "snakemake" in globals():
     snakemake: Any

@@ -2,17 +2,17 @@
 
 import faiss
 
+from vidmem._audit.calibrate.thresholds import thresholds_of
+from vidmem._audit.pipeline.scans import scans_of
+from vidmem._audit.search.certificate import best_scores, known_queries
+from vidmem._audit.search.faiss_index import open_for_search
+from vidmem._audit.search.index_recall import check_recall, measured_recall, recall_of_motion, sampled_queries
+from vidmem._audit.search.references import ReferenceShards
 from vidmem._base.logs import LOGGER, start_logging
 from vidmem._base.machine.devices import device_of_job
 from vidmem._base.shards import load_shards
 from vidmem._base.store import save_json
-from vidmem._calibrate.thresholds import thresholds_of
 from vidmem._metrics.motion_comparison import MotionComparison
-from vidmem._pipeline.scans import scans_of
-from vidmem._search.certificate import best_scores, known_queries
-from vidmem._search.faiss_index import open_for_search
-from vidmem._search.index_recall import check_recall, measured_recall, recall_of_motion, sampled_queries
-from vidmem._search.references import ReferenceShards
 
 
 def certify(inputs, kind: str, corpus: str, search: dict, motion: dict, threshold: float, level: float, seed: int) -> dict:

@@ -2,13 +2,13 @@
 
 from typing import Any
 
+from vidmem._audit.calibrate.negatives import seconds_of
+from vidmem._audit.extract.clip_features import listed_clips
+from vidmem._audit.pipeline.real_items import excerpts_of
+from vidmem._audit.pipeline.settings import start_job
+from vidmem._audit.sources.table import Sources
 from vidmem._base.clip_shards import ClipShards
 from vidmem._base.store import save_table
-from vidmem._calibrate.negatives import seconds_of
-from vidmem._extract.clip_features import listed_clips
-from vidmem._pipeline.real_items import excerpts_of
-from vidmem._pipeline.settings import start_job
-from vidmem._sources.table import Sources
 
 if "snakemake" in globals():
     snakemake: Any

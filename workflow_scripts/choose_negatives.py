@@ -1,8 +1,8 @@
 """Choose the training clips that the calibration looks up among the others: their regions are described, too."""
 
+from vidmem._audit.sources.table import Sources
 from vidmem._base.logs import start_logging
 from vidmem._base.store import save_json
-from vidmem._sources.table import Sources
 
 if "snakemake" in globals():
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)

@@ -4,14 +4,14 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
+from vidmem._audit.extract.clip_features import listed_features
+from vidmem._audit.pipeline.files import listed_corpus
+from vidmem._audit.pipeline.pairs import choose_pairs
+from vidmem._audit.pipeline.records import Queries
+from vidmem._audit.pipeline.settings import start_job
+from vidmem._audit.sources.table import Sources
 from vidmem._base.store import load_tables, save_table
 from vidmem._datasets.clip_frames import Frames
-from vidmem._extract.clip_features import listed_features
-from vidmem._pipeline.files import listed_corpus
-from vidmem._pipeline.pairs import choose_pairs
-from vidmem._pipeline.records import Queries
-from vidmem._pipeline.settings import start_job
-from vidmem._sources.table import Sources
 
 if "snakemake" in globals():
     snakemake: Any

@@ -4,17 +4,17 @@ from functools import partial
 
 import faiss
 
+from vidmem._audit.pipeline.curation.clusters import Clusters
+from vidmem._audit.pipeline.curation.signals import signal_parts
+from vidmem._audit.search.faiss_index import open_for_search
+from vidmem._audit.search.index_vectors import frame_blocks, indexed_frames, stored_vectors
+from vidmem._audit.search.references import ReferenceShards
 from vidmem._base.logs import LOGGER, start_logging
 from vidmem._base.shards import load_shards
 from vidmem._base.store import load_table, load_tables, save_table, save_table_parts
 from vidmem._base.table_parts import StoredParts
 from vidmem._models.prompts.curation import static_signals
 from vidmem._models.prompts.near_duplicates import near_duplicate_clusters
-from vidmem._pipeline.curation.clusters import Clusters
-from vidmem._pipeline.curation.signals import signal_parts
-from vidmem._search.faiss_index import open_for_search
-from vidmem._search.index_vectors import frame_blocks, indexed_frames, stored_vectors
-from vidmem._search.references import ReferenceShards
 
 
 def cluster_corpus(inputs, curation: dict, block: int, threads: int, destination: str) -> None:

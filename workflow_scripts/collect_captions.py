@@ -2,11 +2,11 @@
 
 from typing import Any
 
+from vidmem._audit.pipeline.curation.caption_tiles import collect_targets, ngram_weights
 from vidmem._base.logs import start_logging
 from vidmem._base.shards import load_shards
 from vidmem._base.store import save_table, save_table_parts
 from vidmem._base.table_parts import StoredParts
-from vidmem._pipeline.curation.caption_tiles import collect_targets, ngram_weights
 
 
 def collect_captions(references: str, targets: str, ngrams: str) -> None:

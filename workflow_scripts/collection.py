@@ -11,9 +11,9 @@ def collection(inputs, params, config: dict, device, threads: int, destination: 
     import torch
 
     from vidmem._base.store import save_json, save_text
-    from vidmem._detection.dataset_inference import exit_status
-    from vidmem._detection.inquiry import Inquiry
-    from vidmem._report.pages.collection import collection_page, evidence_plot
+    from vidmem._tools.collection.dataset_inference import exit_status
+    from vidmem._tools.collection.inquiry import Inquiry
+    from vidmem._tools.collection.page import collection_page, evidence_plot
 
     torch.set_num_threads(threads)
     page = destination.with_suffix(".html")

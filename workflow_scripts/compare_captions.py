@@ -2,9 +2,9 @@
 
 from typing import Any
 
+from vidmem._audit.pipeline.curation.caption_tiles import compare_tile
 from vidmem._base.logs import start_logging
 from vidmem._base.store import load_table, save_table
-from vidmem._pipeline.curation.caption_tiles import compare_tile
 
 
 def compare_captions(inputs: Any, tile: str, blocks: int, similarity: float, destination: str) -> None:

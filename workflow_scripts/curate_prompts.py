@@ -3,14 +3,14 @@
 import json
 from pathlib import Path
 
+from vidmem._audit.pipeline.curation.signals import curated_parts
+from vidmem._audit.report.exhibits.prompt_card import COUNTED, prompt_card
 from vidmem._base.code_location import code_commit
 from vidmem._base.hashes import hash_file
 from vidmem._base.logs import start_logging
 from vidmem._base.store import load_table, save_table_parts, save_text
 from vidmem._base.table_parts import StoredParts
 from vidmem._models.prompts.prompt_lists import load_named_lists
-from vidmem._pipeline.curation.signals import curated_parts
-from vidmem._report.exhibits.prompt_card import COUNTED, prompt_card
 
 
 def curate_prompts(inputs, corpus: str, curation: dict, output) -> None:

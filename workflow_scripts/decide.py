@@ -3,11 +3,11 @@
 from pathlib import Path
 from typing import Any
 
+from vidmem._audit.decide.results import Results
+from vidmem._audit.pipeline.decide import decide
+from vidmem._audit.pipeline.scans import scans_of
 from vidmem._base.logs import start_logging
 from vidmem._base.store import save_table
-from vidmem._decide.results import Results
-from vidmem._pipeline.decide import decide
-from vidmem._pipeline.scans import scans_of
 
 if "snakemake" in globals():
     snakemake: Any

@@ -3,11 +3,11 @@
 import json
 from pathlib import Path
 
+from vidmem._audit.extract.writers import RegionFiles
 from vidmem._base.clip_table import query_clips, usable
 from vidmem._base.logs import progress, start_logging
 from vidmem._base.machine.devices import device_of_job
 from vidmem._datasets.clip_frames import Frames
-from vidmem._extract.writers import RegionFiles
 from vidmem._video.regions import RegionPlan
 
 

@@ -3,15 +3,15 @@
 from collections.abc import Collection, Iterator
 from typing import Any
 
+from vidmem._audit.extract.clip_features import frame_rows
+from vidmem._audit.pipeline.files import extract_shard
+from vidmem._audit.pipeline.records import Settings, Video
+from vidmem._audit.pipeline.resumed_shard import ResumedShard, ShardJob
+from vidmem._audit.pipeline.settings import start_job
 from vidmem._base.clip_table import usable
 from vidmem._base.logs import progress
 from vidmem._base.store import load_table
 from vidmem._datasets.recording import Recording
-from vidmem._extract.clip_features import frame_rows
-from vidmem._pipeline.files import extract_shard
-from vidmem._pipeline.records import Settings, Video
-from vidmem._pipeline.resumed_shard import ResumedShard, ShardJob
-from vidmem._pipeline.settings import start_job
 
 
 def stored_videos(clips: str, frames: str | None, clip_ids: Collection[str] | None = None) -> Iterator[Video]:

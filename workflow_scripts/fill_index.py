@@ -2,14 +2,14 @@
 
 import faiss
 
+from vidmem._audit.search.faiss_gpus import from_gpus, to_gpus
+from vidmem._audit.search.faiss_index import add_vectors, open_index, save_index
+from vidmem._audit.search.index_vectors import content_vectors, index_grid, indexed_kind, motion_vectors
+from vidmem._audit.search.references import ReferenceShards
 from vidmem._base.logs import LOGGER, start_logging
 from vidmem._base.machine.devices import device_of_job
 from vidmem._metrics.motion_comparison import configured_rule
 from vidmem._metrics.motion_rule import MotionRule
-from vidmem._search.faiss_gpus import from_gpus, to_gpus
-from vidmem._search.faiss_index import add_vectors, open_index, save_index
-from vidmem._search.index_vectors import content_vectors, index_grid, indexed_kind, motion_vectors
-from vidmem._search.references import ReferenceShards
 
 
 def fill(

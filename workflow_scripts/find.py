@@ -4,6 +4,11 @@ from pathlib import Path
 
 import pandas as pd
 
+from vidmem._audit.pipeline.scans import scans_of
+from vidmem._audit.report.exhibits.run import Run
+from vidmem._audit.report.exhibits.sample_names import found_with_names, sample_names
+from vidmem._audit.report.pages.table_summaries import calibrated
+from vidmem._audit.report.searched_part import part_warnings
 from vidmem._base.hashes import hash_file
 from vidmem._base.logs import start_logging
 from vidmem._base.store import save_csv, save_text
@@ -11,13 +16,8 @@ from vidmem._config.coverage import has_only_pairs
 from vidmem._datasets.arrays.range_words import range_in_words, range_of_item
 from vidmem._datasets.whole_file import item_of_file
 from vidmem._metrics.registry import KINDS
-from vidmem._pipeline.scans import scans_of
-from vidmem._report.exhibits.run import Run
-from vidmem._report.exhibits.sample_names import found_with_names, sample_names
-from vidmem._report.pages.found_clips import LIMITS, answer_lines, found_page
-from vidmem._report.pages.found_file import find_in_corpus
-from vidmem._report.pages.table_summaries import calibrated
-from vidmem._report.searched_part import part_warnings
+from vidmem._tools.find.found_clips import LIMITS, answer_lines, found_page
+from vidmem._tools.find.found_file import find_in_corpus
 
 
 def find(path: Path, run: Run, weights, threads: int) -> None:

@@ -3,12 +3,12 @@
 from functools import partial
 from typing import Any
 
+from vidmem._audit.pipeline.records import Corpus
+from vidmem._audit.pipeline.scans import scans_of
+from vidmem._audit.pipeline.settings import start_job
+from vidmem._audit.pipeline.sources import find_sources
+from vidmem._audit.search.references import ReferenceShards
 from vidmem._datasets.clip_frames import Frames
-from vidmem._pipeline.records import Corpus
-from vidmem._pipeline.scans import scans_of
-from vidmem._pipeline.settings import start_job
-from vidmem._pipeline.sources import find_sources
-from vidmem._search.references import ReferenceShards
 
 if "snakemake" in globals():
     snakemake: Any

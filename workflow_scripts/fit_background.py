@@ -1,9 +1,9 @@
 """Measure the background of a corpus, the spectrum of the motion that its clips have in common, or take that of another."""
 
+from vidmem._audit.search.flow_sampling import background_of
+from vidmem._audit.search.references import ReferenceShards
 from vidmem._base.logs import start_logging
 from vidmem._metrics.background import save_background
-from vidmem._search.flow_sampling import background_of
-from vidmem._search.references import ReferenceShards
 
 if "snakemake" in globals():
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)

@@ -5,9 +5,9 @@ The guard and the mitigations of the model use the detectors.
 
 from vidmem._base.logs import start_logging
 from vidmem._base.store import load_table, load_tables, save_table
-from vidmem._detection.detectors import save_detectors
-from vidmem._detection.evaluation import one_step_scores
-from vidmem._detection.probed_model import ProbedModel
+from vidmem._video_paper.detection.detectors import save_detectors
+from vidmem._video_paper.detection.evaluation import one_step_scores
+from vidmem._video_paper.detection.probed_model import ProbedModel
 
 
 def fit_detectors(inputs, name: str, planted: int, call: dict, output) -> None:

@@ -2,11 +2,11 @@
 
 from pathlib import Path
 
+from vidmem._audit.report.verdict_file import read_verdict
 from vidmem._base.logs import save_status, start_logging
 from vidmem._base.store import save_csv, save_text
-from vidmem._report.gate.rows import gate_text
-from vidmem._report.gate.table import gate_table
-from vidmem._report.verdict_file import read_verdict
+from vidmem._tools.gate.rows import gate_text
+from vidmem._tools.gate.table import gate_table
 
 
 def gate(verdict: Path, against: str, section: dict, level: float, destination: Path) -> bool:

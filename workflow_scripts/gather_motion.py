@@ -3,16 +3,16 @@
 from dataclasses import replace
 from typing import Any
 
+from vidmem._audit.pipeline.controls import controls_by_motion
+from vidmem._audit.pipeline.motion_jobs import moving_corpus, moving_queries
+from vidmem._audit.pipeline.real_motion import search_real_motion
+from vidmem._audit.pipeline.records import Flow
+from vidmem._audit.pipeline.search import search
+from vidmem._audit.pipeline.settings import start_job
+from vidmem._audit.search.motion_slices import GatheredQueries
+from vidmem._audit.search.scan_plan import ScanPlan, scanning
+from vidmem._audit.sources.table import Sources
 from vidmem._base.store import load_tables
-from vidmem._pipeline.controls import controls_by_motion
-from vidmem._pipeline.motion_jobs import moving_corpus, moving_queries
-from vidmem._pipeline.real_motion import search_real_motion
-from vidmem._pipeline.records import Flow
-from vidmem._pipeline.search import search
-from vidmem._pipeline.settings import start_job
-from vidmem._search.motion_slices import GatheredQueries
-from vidmem._search.scan_plan import ScanPlan, scanning
-from vidmem._sources.table import Sources
 
 if "snakemake" in globals():
     snakemake: Any

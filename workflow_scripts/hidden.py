@@ -9,10 +9,10 @@ from vidmem._workflow.estimate.fitted_models import claim_for_models
 def hidden(inputs, config: dict, device, threads: int, destination: Path) -> None:
     import torch
 
+    from vidmem._audit.extract.descriptors import describer, preset_named
+    from vidmem._audit.report.exhibits.run import Run
     from vidmem._config.audit import Audit
-    from vidmem._extract.descriptors import describer, preset_named
-    from vidmem._report.exhibits.hidden import challenge, write_answer
-    from vidmem._report.exhibits.run import Run
+    from vidmem._tools.mitigation.hidden import challenge, write_answer
 
     torch.set_num_threads(threads)
     for old in (destination.with_suffix(".csv"), destination.with_suffix(".txt")):  # a failure must not leave an older answer

@@ -15,11 +15,11 @@ def invert_images(
     from vidmem._base.store import save_table
     from vidmem._compat.parameters import checkpoint_recipe
     from vidmem._datasets.clip_frames import Frames
-    from vidmem._models.inversion.inputs import load_describer, load_judge, load_model, load_targets
-    from vidmem._models.inversion.noise_files import save_noise
-    from vidmem._models.inversion.outcome import inversion_rows
-    from vidmem._models.inversion.plans import configured_plan
-    from vidmem._models.inversion.repeats import invert_with_seeds, noise_arrays
+    from vidmem._invmm.method.inputs import load_describer, load_judge, load_model, load_targets
+    from vidmem._invmm.method.noise_files import save_noise
+    from vidmem._invmm.method.outcome import inversion_rows
+    from vidmem._invmm.method.plans import configured_plan
+    from vidmem._invmm.method.repeats import invert_with_seeds, noise_arrays
     from vidmem._models.saved_files import with_commits
 
     torch.set_num_threads(threads)

@@ -3,10 +3,10 @@
 from pathlib import Path
 from typing import Any
 
+from vidmem._audit.decide.results import Results
 from vidmem._base.logs import start_logging
 from vidmem._base.store import save_table
-from vidmem._decide.results import Results
-from vidmem._detection.tables import judged_tables, probed_models
+from vidmem._video_paper.detection.tables import judged_tables, probed_models
 
 if "snakemake" in globals():
     snakemake: Any

@@ -2,11 +2,11 @@
 
 from typing import Any
 
+from vidmem._audit.pipeline.curation.links import link_blocks
+from vidmem._audit.pipeline.curation.pooling import Block
+from vidmem._audit.search.references import ReferenceShards
 from vidmem._base.logs import start_logging
 from vidmem._base.store import load_array, load_table, save_table
-from vidmem._pipeline.curation.links import link_blocks
-from vidmem._pipeline.curation.pooling import Block
-from vidmem._search.references import ReferenceShards
 
 
 def link_clips(inputs: Any, similarity: float, destination: str) -> None:

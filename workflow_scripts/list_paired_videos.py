@@ -2,11 +2,11 @@
 
 from typing import Any
 
+from vidmem._audit.calibrate.control_sets import control_videos
+from vidmem._audit.pipeline.paired_videos import labelled_videos, real_pairs, save_paired_videos
 from vidmem._base.clip_shards import ClipShards
 from vidmem._base.logs import start_logging
 from vidmem._base.store import load_table, load_tables, save_table
-from vidmem._calibrate.control_sets import control_videos
-from vidmem._pipeline.paired_videos import labelled_videos, real_pairs, save_paired_videos
 
 if "snakemake" in globals():
     snakemake: Any

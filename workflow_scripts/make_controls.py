@@ -1,10 +1,10 @@
 """Make one shard of the controls of a corpus. Every control names the clip it was made from."""
 
+from vidmem._audit.calibrate.control_plan import CONTROL_COLUMNS
+from vidmem._audit.calibrate.control_sets import controls_of
 from vidmem._base.clip_table import clip_table
 from vidmem._base.logs import progress, start_logging
 from vidmem._base.store import ArrayWriter, save_table
-from vidmem._calibrate.control_plan import CONTROL_COLUMNS
-from vidmem._calibrate.control_sets import controls_of
 
 
 def make_controls(inputs, corpus, name, controls, parts: int, seed: int, shard: int, shards: int, output, whole=None) -> None:

@@ -2,13 +2,14 @@
 
 from importlib import import_module
 
+from vidmem._audit.pipeline.scans import scans_of
+from vidmem._audit.report.exhibits.catalogue import module_of
+from vidmem._audit.report.exhibits.run import Run
 from vidmem._base.logs import start_logging
-from vidmem._pipeline.scans import scans_of
-from vidmem._report.exhibits.run import Run
 
 if "snakemake" in globals():
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
     params = snakemake.params
     run = Run(f"results/{snakemake.config['run']}", snakemake.input, snakemake.output, params.settings)
     with scans_of(snakemake):
-        import_module(f"vidmem._report.exhibits.{params.subject}").make(run)
+        import_module("vidmem." + module_of(params.subject).replace("/", ".")).make(run)

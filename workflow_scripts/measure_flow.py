@@ -2,9 +2,9 @@
 
 from pathlib import Path
 
+from vidmem._audit.extract.clip_features import open_features
+from vidmem._audit.extract.writers import FlowMeasures
 from vidmem._base.logs import start_logging
-from vidmem._extract.clip_features import open_features
-from vidmem._extract.writers import FlowMeasures
 
 
 def measure_flow(inputs, size: tuple[int, int], pooled: Path, pairs: Path) -> None:

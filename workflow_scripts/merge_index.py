@@ -1,11 +1,11 @@
 """Merge the parts of a FAISS index of a corpus. The inverted lists go to a file of their own."""
 
+from vidmem._audit.search.faiss_index import merge_indexes, open_index
+from vidmem._audit.search.index_vectors import index_grid
+from vidmem._audit.search.references import ReferenceShards
 from vidmem._base.logs import start_logging
 from vidmem._base.store import save_json
 from vidmem._metrics.motion_comparison import configured_rule
-from vidmem._search.faiss_index import merge_indexes, open_index
-from vidmem._search.index_vectors import index_grid
-from vidmem._search.references import ReferenceShards
 
 
 def merge(inputs, search: dict, motion: dict, flow_grid: int, output) -> None:

@@ -2,9 +2,9 @@
 
 from typing import Any
 
+from vidmem._audit.search.motion_slices import merge_slices
 from vidmem._base.logs import progress, start_logging
 from vidmem._base.store import save_table
-from vidmem._search.motion_slices import merge_slices
 
 if "snakemake" in globals():
     snakemake: Any

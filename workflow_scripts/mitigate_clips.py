@@ -14,17 +14,17 @@ def mitigate_clips(inputs, params, machine: dict, name: str, shard: int, device,
     from vidmem._base.identity import hash_text
     from vidmem._base.logs import progress
     from vidmem._base.store import load_table, save_table
-    from vidmem._detection.adjustment import (
+    from vidmem._models.generation.adapter import adapter_of
+    from vidmem._models.generation.shard import ClipSet, ClipSetFiles, generate_clip_set, prompts_of_shard, requests_of
+    from vidmem._models.saved_files import with_commits
+    from vidmem._tools.mitigation.adjustment import (
         AdjustmentPlan,
         adjust_embeddings,
         adjusted_requests,
         adjustment_table,
         mark_undefined,
     )
-    from vidmem._detection.mitigation import harmless_magnitude, most_copied
-    from vidmem._models.generation.adapter import adapter_of
-    from vidmem._models.generation.shard import ClipSet, ClipSetFiles, generate_clip_set, prompts_of_shard, requests_of
-    from vidmem._models.saved_files import with_commits
+    from vidmem._tools.mitigation.comparison import harmless_magnitude, most_copied
 
     torch.set_num_threads(threads)
     spec, plan, seed, model_file = params.spec, params.mitigation, params.seed, Path(inputs.model).read_text(encoding="utf-8")

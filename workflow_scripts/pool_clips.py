@@ -4,10 +4,10 @@ import json
 from pathlib import Path
 from typing import Any
 
+from vidmem._audit.pipeline.curation.pooling import Sample, pool_block
+from vidmem._audit.search.references import ReferenceShards
 from vidmem._base.logs import start_logging
 from vidmem._base.store import load_array, save_array, save_table
-from vidmem._pipeline.curation.pooling import Sample, pool_block
-from vidmem._search.references import ReferenceShards
 
 
 def pool_clips(inputs: Any, block: int, blocks: int, curation: dict[str, float], output: Any) -> None:

@@ -13,13 +13,13 @@ def probe_model(inputs, params, corpora: dict, name: str, device, threads: int, 
     from vidmem._base.statistics import IntervalRule
     from vidmem._base.store import save_table
     from vidmem._datasets.clip_frames import Frames
+    from vidmem._invmm.method.chance import COLUMNS, COMPARED, chance_rows, middle_frames, plain_sample_count
+    from vidmem._invmm.method.inputs import load_describer, load_judge, load_model, load_targets, plain_samples
+    from vidmem._invmm.method.membership import guidance_magnitude, membership_scores
+    from vidmem._invmm.method.ordinary import ordinary_counts
+    from vidmem._invmm.method.plans import configured_plan
+    from vidmem._invmm.method.stand_in import check_sampler
     from vidmem._models.generation.limits import needs_caption
-    from vidmem._models.inversion.chance import COLUMNS, COMPARED, chance_rows, middle_frames, plain_sample_count
-    from vidmem._models.inversion.inputs import load_describer, load_judge, load_model, load_targets, plain_samples
-    from vidmem._models.inversion.membership import guidance_magnitude, membership_scores
-    from vidmem._models.inversion.ordinary import ordinary_counts
-    from vidmem._models.inversion.plans import configured_plan
-    from vidmem._models.inversion.stand_in import check_sampler
     from vidmem._models.loading import frozen
     from vidmem._models.saved_files import with_commits
 

@@ -4,12 +4,12 @@ from collections.abc import Collection, Iterator
 from dataclasses import replace
 from pathlib import Path
 
+from vidmem._audit.pipeline.files import extract_shard
+from vidmem._audit.pipeline.listed_videos import training_videos
+from vidmem._audit.pipeline.records import Settings, Video
+from vidmem._audit.pipeline.resumed_shard import ResumedShard, ShardJob, item_keys
+from vidmem._audit.pipeline.settings import start_job
 from vidmem._datasets.kept_listing import KeptListing
-from vidmem._pipeline.files import extract_shard
-from vidmem._pipeline.listed_videos import training_videos
-from vidmem._pipeline.records import Settings, Video
-from vidmem._pipeline.resumed_shard import ResumedShard, ShardJob, item_keys
-from vidmem._pipeline.settings import start_job
 
 
 def read_corpus(

@@ -2,15 +2,15 @@
 
 from pathlib import Path
 
+from vidmem._audit.pipeline.files import extract_shard
+from vidmem._audit.pipeline.listed_videos import sample_videos
+from vidmem._audit.pipeline.records import Settings
+from vidmem._audit.pipeline.settings import start_job
 from vidmem._base.clip_shards import ClipShards
 from vidmem._base.identity import shard_of
 from vidmem._base.logs import LOGGER
 from vidmem._datasets.samples.listing import list_made, stray_files
 from vidmem._datasets.samples.reading import with_targets
-from vidmem._pipeline.files import extract_shard
-from vidmem._pipeline.listed_videos import sample_videos
-from vidmem._pipeline.records import Settings
-from vidmem._pipeline.settings import start_job
 
 
 def read_generated(corpus: str, model: str, spec: dict, shard: int, shards: int, output, settings=None) -> None:

@@ -2,10 +2,10 @@
 
 from typing import Any
 
+from vidmem._audit.pipeline.curation.pooling import draw_sample
+from vidmem._audit.search.references import ReferenceShards
 from vidmem._base.logs import start_logging
 from vidmem._base.store import save_array, save_json
-from vidmem._pipeline.curation.pooling import draw_sample
-from vidmem._search.references import ReferenceShards
 
 
 def sample_clips(references: str, min_information: float, output: Any) -> None:

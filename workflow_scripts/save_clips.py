@@ -1,8 +1,8 @@
 """Save the best matches of a model as playable clips, and an index of them."""
 
+from vidmem._audit.report.exhibits.clips import make
+from vidmem._audit.report.exhibits.run import Run
 from vidmem._base.logs import start_logging
-from vidmem._report.exhibits.clips import make
-from vidmem._report.exhibits.run import Run
 
 if "snakemake" in globals():
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)

@@ -4,12 +4,12 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
+from vidmem._audit.pipeline.scans import scans_of
+from vidmem._audit.search.motion_slices import scan_slice
+from vidmem._audit.search.references import ReferenceShards
 from vidmem._base.logs import start_logging
 from vidmem._base.store import load_table, save_table
 from vidmem._metrics.motion_comparison import MotionComparison
-from vidmem._pipeline.scans import scans_of
-from vidmem._search.motion_slices import scan_slice
-from vidmem._search.references import ReferenceShards
 from vidmem.errors import VidmemError
 
 if "snakemake" in globals():

@@ -3,14 +3,14 @@
 from functools import partial
 from pathlib import Path
 
+from vidmem._audit.calibrate.thresholds import load_in_force, thresholds_of
+from vidmem._audit.extract.clip_features import listed_features
+from vidmem._audit.pipeline.score import best_scores, limits_of, with_target_scores
+from vidmem._audit.search.pairing import partners_of
 from vidmem._base.clip_shards import ClipShards
 from vidmem._base.logs import LOGGER, start_logging
 from vidmem._base.store import load_tables, save_table
-from vidmem._calibrate.thresholds import load_in_force, thresholds_of
-from vidmem._extract.clip_features import listed_features
 from vidmem._metrics.motion_comparison import MotionComparison
-from vidmem._pipeline.score import best_scores, limits_of, with_target_scores
-from vidmem._search.pairing import partners_of
 
 
 def score_clips(inputs, corpus: str, metrics: list[str], motion: dict, destination: Path) -> None:

@@ -4,17 +4,17 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
+from vidmem._audit.extract.clip_features import queries_of_part
+from vidmem._audit.pipeline import search as step
+from vidmem._audit.pipeline.files import stated_footage
+from vidmem._audit.pipeline.records import Corpus, GivenFrames, Queries, Search, Settings
+from vidmem._audit.pipeline.scans import scans_of
+from vidmem._audit.pipeline.settings import section_of, start_job
+from vidmem._audit.search.index_recall import CertifiedIndex
+from vidmem._audit.search.references import ReferenceShards
 from vidmem._base.logs import LOGGER
 from vidmem._base.store import save_table
 from vidmem._datasets.clip_frames import Frames
-from vidmem._extract.clip_features import queries_of_part
-from vidmem._pipeline import search as step
-from vidmem._pipeline.files import stated_footage
-from vidmem._pipeline.records import Corpus, GivenFrames, Queries, Search, Settings
-from vidmem._pipeline.scans import scans_of
-from vidmem._pipeline.settings import section_of, start_job
-from vidmem._search.index_recall import CertifiedIndex
-from vidmem._search.references import ReferenceShards
 
 
 def search_content(inputs, search, metric, code, threads, device, destination: Path, given=None, settings=None, segments=None):

@@ -3,14 +3,14 @@
 from functools import partial
 from typing import Any
 
+from vidmem._audit.extract.clip_features import open_features
+from vidmem._audit.pipeline.controls import search_controls
+from vidmem._audit.pipeline.motion_jobs import moving_corpus
+from vidmem._audit.pipeline.records import Queries
+from vidmem._audit.pipeline.scans import scans_of
+from vidmem._audit.pipeline.settings import start_job
 from vidmem._base.store import save_table
 from vidmem._datasets.clip_frames import Frames
-from vidmem._extract.clip_features import open_features
-from vidmem._pipeline.controls import search_controls
-from vidmem._pipeline.motion_jobs import moving_corpus
-from vidmem._pipeline.records import Queries
-from vidmem._pipeline.scans import scans_of
-from vidmem._pipeline.settings import start_job
 
 if "snakemake" in globals():
     snakemake: Any

@@ -4,11 +4,11 @@ import json
 from pathlib import Path
 from typing import Any
 
+from vidmem._audit.pipeline.files import listed_corpus
+from vidmem._audit.pipeline.settings import start_job
+from vidmem._audit.search.index_recall import CertifiedIndex
 from vidmem._base.store import save_table
-from vidmem._pipeline.duplicates import pairs_of_part
-from vidmem._pipeline.files import listed_corpus
-from vidmem._pipeline.settings import start_job
-from vidmem._search.index_recall import CertifiedIndex
+from vidmem._tools.duplicates.search import pairs_of_part
 
 if "snakemake" in globals():
     snakemake: Any

@@ -3,17 +3,17 @@
 from dataclasses import replace
 from pathlib import Path
 
+from vidmem._audit.pipeline import search as step
+from vidmem._audit.pipeline.files import stated_footage
+from vidmem._audit.pipeline.motion_jobs import moving_queries
+from vidmem._audit.pipeline.records import Corpus, Search, Settings
+from vidmem._audit.pipeline.scans import scans_of
+from vidmem._audit.pipeline.settings import section_of, start_job
+from vidmem._audit.search.index_recall import CertifiedIndex
+from vidmem._audit.search.references import ReferenceShards
 from vidmem._base.logs import LOGGER
 from vidmem._base.store import save_table
 from vidmem._metrics.motion_comparison import MotionComparison
-from vidmem._pipeline import search as step
-from vidmem._pipeline.files import stated_footage
-from vidmem._pipeline.motion_jobs import moving_queries
-from vidmem._pipeline.records import Corpus, Search, Settings
-from vidmem._pipeline.scans import scans_of
-from vidmem._pipeline.settings import section_of, start_job
-from vidmem._search.index_recall import CertifiedIndex
-from vidmem._search.references import ReferenceShards
 
 
 def search_motion(inputs, search: dict, motion: dict, code: str, threads: int, destination: Path, settings=None) -> None:

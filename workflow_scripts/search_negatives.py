@@ -3,14 +3,14 @@
 from dataclasses import replace
 from typing import Any
 
+from vidmem._audit.calibrate.margins import searched_keyframes
+from vidmem._audit.pipeline.calibrate import held_out_matches, search_negatives
+from vidmem._audit.pipeline.files import listed_corpus
+from vidmem._audit.pipeline.scans import scans_of
+from vidmem._audit.pipeline.settings import start_job
+from vidmem._audit.pipeline.verify import with_rivals_ahead
+from vidmem._audit.sources.table import Sources
 from vidmem._base.store import load_table, save_table
-from vidmem._calibrate.margins import searched_keyframes
-from vidmem._pipeline.calibrate import held_out_matches, search_negatives
-from vidmem._pipeline.files import listed_corpus
-from vidmem._pipeline.scans import scans_of
-from vidmem._pipeline.settings import start_job
-from vidmem._pipeline.verify import with_rivals_ahead
-from vidmem._sources.table import Sources
 
 if "snakemake" in globals():
     snakemake: Any

@@ -3,12 +3,12 @@
 from dataclasses import replace
 from typing import Any
 
+from vidmem._audit.pipeline.motion_jobs import moving_corpus
+from vidmem._audit.pipeline.real_motion import search_real_motion
+from vidmem._audit.pipeline.scans import scans_of
+from vidmem._audit.pipeline.settings import start_job
+from vidmem._audit.sources.table import Sources
 from vidmem._base.store import load_table, save_table
-from vidmem._pipeline.motion_jobs import moving_corpus
-from vidmem._pipeline.real_motion import search_real_motion
-from vidmem._pipeline.scans import scans_of
-from vidmem._pipeline.settings import start_job
-from vidmem._sources.table import Sources
 
 if "snakemake" in globals():
     snakemake: Any

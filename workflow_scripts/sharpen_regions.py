@@ -4,14 +4,14 @@ from pathlib import Path
 
 import pandas as pd
 
+from vidmem._audit.calibrate.thresholds import thresholds_of
+from vidmem._audit.extract.descriptors import PRESETS, Describe, describer
+from vidmem._audit.search.sharpen import SPAN, sharpened_match
 from vidmem._base.logs import progress, start_logging
 from vidmem._base.machine.devices import device_of_job
 from vidmem._base.machine.threads import in_order
 from vidmem._base.store import load_table, save_table
-from vidmem._calibrate.thresholds import thresholds_of
 from vidmem._datasets.clip_frames import Frames
-from vidmem._extract.descriptors import PRESETS, Describe, describer
-from vidmem._search.sharpen import SPAN, sharpened_match
 from vidmem._video.regions import box_of
 
 ADDED = {"query_box": str, "reference_box": str, "inliers": int, "aligned": bool, **dict.fromkeys(SPAN, int)}

@@ -3,11 +3,11 @@
 from pathlib import Path
 from typing import Any
 
+from vidmem._audit.decide.results import Results
+from vidmem._audit.pipeline.scans import scans_of
 from vidmem._base.logs import start_logging
-from vidmem._decide.results import Results
-from vidmem._pipeline.scans import scans_of
-from vidmem._report.literature.display import save_literature
-from vidmem._report.literature.table import literature_table
+from vidmem._tools.literature.display import save_literature
+from vidmem._tools.literature.table import literature_table
 
 if "snakemake" in globals():
     snakemake: Any

@@ -3,9 +3,9 @@
 from pathlib import Path
 from typing import Any
 
+from vidmem._audit.pipeline.files import listed_corpus
 from vidmem._base.logs import start_logging
-from vidmem._pipeline.files import listed_corpus
-from vidmem._pipeline.split_files import save_split
+from vidmem._tools.split.files import save_split
 
 if "snakemake" in globals():
     snakemake: Any

@@ -19,9 +19,9 @@ def train_autoencoder(
     import numpy as np
     import torch
 
+    from vidmem._audit.extract.descriptors import PRESETS, describe_frames, load_encoder
     from vidmem._base.logs import progress
     from vidmem._base.store import load_array, save_json
-    from vidmem._extract.descriptors import PRESETS, describe_frames, load_encoder
     from vidmem._models.families.autoencoder import fit_autoencoder, median_psnr, rebuild
     from vidmem._models.training.training_set import frames_of, images_of
     from vidmem._video.stored_frames import enlarged

@@ -2,13 +2,13 @@
 
 import numpy as np
 
+from vidmem._audit.search.faiss_index import needs_training, save_index, train_index
+from vidmem._audit.search.index_vectors import content_sample, index_grid, indexed_kind, motion_sample, window_dimension
+from vidmem._audit.search.references import ReferenceShards
 from vidmem._base.logs import LOGGER, start_logging
 from vidmem._base.machine.devices import device_of_job
 from vidmem._metrics.motion_comparison import configured_rule
 from vidmem._metrics.motion_rule import MotionRule
-from vidmem._search.faiss_index import needs_training, save_index, train_index
-from vidmem._search.index_vectors import content_sample, index_grid, indexed_kind, motion_sample, window_dimension
-from vidmem._search.references import ReferenceShards
 
 
 def train(inputs, search: dict, rule: MotionRule | None, seed: int, threads: int, gpu: bool, destination: str) -> None:

@@ -16,9 +16,9 @@ def train_model(
 ) -> None:
     import torch
 
+    from vidmem._audit.extract.clip_features import frame_rows
     from vidmem._base.clip_table import usable
     from vidmem._base.store import load_table, save_json, save_text
-    from vidmem._extract.clip_features import frame_rows
     from vidmem._models.families.autoencoder import PatchAutoencoder
     from vidmem._models.families.reference import build_pipeline
     from vidmem._models.training.card import model_card, training_record

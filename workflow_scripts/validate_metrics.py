@@ -2,10 +2,10 @@
 
 from pathlib import Path
 
+from vidmem._audit.pipeline.validation import validation_scores
 from vidmem._base.logs import start_logging
 from vidmem._base.store import save_table
 from vidmem._metrics.motion_comparison import MotionComparison
-from vidmem._pipeline.validation import validation_scores
 
 
 def validate_metrics(

@@ -4,18 +4,18 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
+from vidmem._audit.extract.clip_features import queries_of_part
+from vidmem._audit.pipeline.calibrate import search_negatives
+from vidmem._audit.pipeline.real_items import excerpts_of
+from vidmem._audit.pipeline.records import Corpus, Matches, Queries
+from vidmem._audit.pipeline.scans import scans_of
+from vidmem._audit.pipeline.settings import start_job
+from vidmem._audit.pipeline.verify import verify, with_rivals_ahead
+from vidmem._audit.search.references import ReferenceShards
+from vidmem._audit.sources.table import Sources
 from vidmem._base.logs import LOGGER
 from vidmem._base.store import load_table, save_table
 from vidmem._datasets.clip_frames import Frames
-from vidmem._extract.clip_features import queries_of_part
-from vidmem._pipeline.calibrate import search_negatives
-from vidmem._pipeline.real_items import excerpts_of
-from vidmem._pipeline.records import Corpus, Matches, Queries
-from vidmem._pipeline.scans import scans_of
-from vidmem._pipeline.settings import start_job
-from vidmem._pipeline.verify import verify, with_rivals_ahead
-from vidmem._search.references import ReferenceShards
-from vidmem._sources.table import Sources
 
 if "snakemake" in globals():
     snakemake: Any

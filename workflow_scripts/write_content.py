@@ -2,10 +2,10 @@
 
 from typing import Any
 
+from vidmem._audit.pipeline.scans import scans_of
+from vidmem._audit.report.content_answer import ContentResults, content_answer
 from vidmem._base.logs import start_logging
 from vidmem._base.store import save_csv, save_json, save_text
-from vidmem._pipeline.scans import scans_of
-from vidmem._report.content_answer import ContentResults, content_answer
 
 if "snakemake" in globals():
     snakemake: Any

@@ -4,12 +4,12 @@ import json
 from pathlib import Path
 from typing import Any
 
+from vidmem._audit.decide.review import contents_of
+from vidmem._audit.pipeline.files import listed_corpus
 from vidmem._base.logs import start_logging
 from vidmem._base.store import load_tables, save_text
-from vidmem._decide.review import contents_of
-from vidmem._pipeline.duplicate_files import save_duplicates
-from vidmem._pipeline.files import listed_corpus
-from vidmem._report.pages.duplicates_page import duplicates_page
+from vidmem._tools.duplicates.files import save_duplicates
+from vidmem._tools.duplicates.page import duplicates_page
 
 if "snakemake" in globals():
     snakemake: Any

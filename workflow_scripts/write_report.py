@@ -1,8 +1,8 @@
 """Write the report page of the audit: one HTML file with the answer, playing pairs, all prompts, all clips, and figures."""
 
+from vidmem._audit.report.exhibits.run import Run
+from vidmem._audit.report.pages.audit_page import write_report
 from vidmem._base.logs import start_logging
-from vidmem._report.exhibits.run import Run
-from vidmem._report.pages.audit_page import write_report
 
 if "snakemake" in globals():
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)

@@ -3,8 +3,8 @@
 import json
 from pathlib import Path
 
+from vidmem._audit.calibrate.thresholds import choose_in_force, save_in_force
 from vidmem._base.logs import start_logging
-from vidmem._calibrate.thresholds import choose_in_force, save_in_force
 
 
 def write_thresholds(

@@ -2,9 +2,9 @@
 
 from pathlib import Path
 
+from vidmem._audit.decide.results import Results
+from vidmem._audit.report.statement import save_verdict
 from vidmem._base.logs import start_logging
-from vidmem._decide.results import Results
-from vidmem._report.statement import save_verdict
 
 if "snakemake" in globals():
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)

@@ -15,6 +15,13 @@ import numpy as np
 from scipy.fft import idctn
 from scipy.signal import lfilter
 
+from vidmem._audit.extract.descriptors import normalise
+from vidmem._audit.extract.indexing import Features
+from vidmem._audit.pipeline.extract import Extracted, extract
+from vidmem._audit.pipeline.files import kinds_in, save_shard
+from vidmem._audit.pipeline.listed_videos import training_videos
+from vidmem._audit.pipeline.records import Settings, Video
+from vidmem._audit.pipeline.settings import start_job
 from vidmem._base.clip_table import clip_row
 from vidmem._base.seeding import random_stream
 from vidmem._base.store import load_table
@@ -23,14 +30,7 @@ from vidmem._datasets.items.item import Item
 from vidmem._datasets.kept_listing import KeptListing
 from vidmem._datasets.reading import Wanted
 from vidmem._datasets.recording import Recording
-from vidmem._extract.descriptors import normalise
-from vidmem._extract.indexing import Features
 from vidmem._metrics.background import GRID
-from vidmem._pipeline.extract import Extracted, extract
-from vidmem._pipeline.files import kinds_in, save_shard
-from vidmem._pipeline.listed_videos import training_videos
-from vidmem._pipeline.records import Settings, Video
-from vidmem._pipeline.settings import start_job
 
 from . import corpus
 from .runs import CORPUS, RESULTS

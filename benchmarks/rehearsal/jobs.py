@@ -10,10 +10,10 @@ import shutil
 from pathlib import Path
 from typing import Any
 
+from vidmem._audit.extract import clip_features
+from vidmem._audit.pipeline import files, resumed_shard
 from vidmem._base.identity import hash_text
 from vidmem._base.store import load_table
-from vidmem._extract import clip_features
-from vidmem._pipeline import files, resumed_shard
 from vidmem._workflow.sizing.sharding import BLOCK_DESCRIPTORS
 
 from .features import SyntheticExtraction, write_thin_shard
@@ -85,7 +85,7 @@ def _scale_limits(job: Any, run: Run) -> None:
         job._params_store[list(job.params.keys()).index("blocks")] = run.clips // run.block_clips
         assert job.params.blocks == run.clips // run.block_clips
     elif job.wildcards.get("tile") and not run.is_thin:
-        from vidmem._pipeline.curation import caption_tiles, links
+        from vidmem._audit.pipeline.curation import caption_tiles, links
 
         # These buffers shrink with the block, so that the memory of a real tile follows in proportion.
         for module, name in ((links, "HELD_KEYFRAMES"), (links, "STREAMED_SEGMENTS"), (caption_tiles, "VECTORIZED_LETTERS")):

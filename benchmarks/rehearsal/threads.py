@@ -7,12 +7,12 @@ from pathlib import Path
 
 import numpy as np
 
-from vidmem._extract.indexing import as_set
-from vidmem._search.content_matches import nearest_clips
-from vidmem._search.references import ReferenceShards
-from vidmem._search.scan_plan import ScanPlan, scanning
-from vidmem._sources.versions import SEARCH_DEPTH
-from vidmem._verify.candidates import SCAN_BLOCK_ROWS
+from vidmem._audit.extract.indexing import as_set
+from vidmem._audit.search.content_matches import nearest_clips
+from vidmem._audit.search.references import ReferenceShards
+from vidmem._audit.search.scan_plan import ScanPlan, scanning
+from vidmem._audit.sources.versions import SEARCH_DEPTH
+from vidmem._audit.verify.candidates import SCAN_BLOCK_ROWS
 
 from .meter import Meter
 from .runs import CORPUS, RESULTS

@@ -15,8 +15,8 @@ from PIL import Image
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "workflow_scripts"))
 
+from vidmem._audit.report.exhibits.figures import above_each_other, picture_grid, plain_text, strip
 from vidmem._datasets.clip_frames import Frames
-from vidmem._report.exhibits.figures import above_each_other, picture_grid, plain_text, strip
 
 FIGURES = {
     "default-gallery": "fig1_gallery_text",

@@ -4,7 +4,7 @@ from functools import partial
 from pathlib import Path
 
 from vidmem._config.audit import PLAYED
-from vidmem._report.exhibits import catalogue as exhibits
+from vidmem._audit.report.exhibits import catalogue as exhibits
 from vidmem._workflow.run.targets import figure_files, table_files
 
 CLIP_RANKS = range(1, PLAYED + 1)
@@ -163,7 +163,7 @@ def clip_settings(wildcards):
 
 def clip_labels(rank, wildcards):
     """Labels of a playable clip in the report. They name the file of a clip that was generated elsewhere."""
-    from vidmem._report.exhibits.clips import clip_label  # imported here, because only a report needs it
+    from vidmem._audit.report.exhibits.clips import clip_label  # imported here, because only a report needs it
 
     clips = Path(audit.root, "clips")
     return {"exhibit": f"Match {rank}", "what": clip_label(clips / f"{wildcards.model}.csv", f"{wildcards.model}-{rank}.mp4")}

@@ -76,8 +76,8 @@ def test_folders_and_samples_are_listed_with_the_standard_library():
 
 
 def test_an_import_through_the_library_is_seen():
-    assert "torch" in heavy(SCRIPTS / "vidmem/_models/inversion/repeats.py")
-    assert "seaborn" in heavy(SCRIPTS / "vidmem/_report/exhibits/inversion.py", later=True)
+    assert "torch" in heavy(SCRIPTS / "vidmem/_invmm/method/repeats.py")
+    assert "seaborn" in heavy(SCRIPTS / "vidmem/_invmm/exhibits/scores.py", later=True)
 
 
 def test_the_conda_environments_have_what_the_rules_and_the_metrics_load():

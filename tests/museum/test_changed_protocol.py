@@ -8,8 +8,8 @@ import pytest
 import vidmem
 from museum.test_verdicts import released
 from refusals import refused
-from vidmem._report.gate.comparison import compare_verdicts
-from vidmem._report.gate.rows import COLUMNS, gate_text
+from vidmem._tools.gate.comparison import compare_verdicts
+from vidmem._tools.gate.rows import COLUMNS, gate_text
 
 
 def ids(start, stop):

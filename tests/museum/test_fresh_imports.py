@@ -59,10 +59,10 @@ def test_nothing_of_the_past_is_loaded_before_it_is_asked_for():
 
 def test_what_lists_and_judges_a_folder_loads_no_model_and_no_other_format():
     assert succeeds(
-        "import sys, vidmem._api.inputs, vidmem._api.results, vidmem._report.statement, vidmem._weights.fetch\n"
+        "import sys, vidmem._api.inputs, vidmem._api.results, vidmem._audit.report.statement, vidmem._weights.fetch\n"
         "from vidmem._workflow.setup import inventory, sides, folder_audit\n"
         "own = {part for name in sys.modules if name.startswith('vidmem.') for part in name.split('.')}\n"
-        "assert not {'_models', '_detection', 'exhibits', 'pages'} & own, own\n"
+        "assert not {'_models', '_tools', 'detection', 'exhibits', 'pages'} & own, own\n"
         "assert not {'archives', 'opening', 'published_layouts', 'list_files', 'gate', 'old_calls', 'parts'} & own, own\n"
     )
 

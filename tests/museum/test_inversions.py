@@ -19,7 +19,7 @@ def test_it_is_resumed_with_its_scores(release, weights, user_cache, tmp_path, m
     summary, model = (json.loads((results / name).read_text()) for name in ("invmm.json", "model.json"))
     monkeypatch.setattr("vidmem._models.download.commit_of", lambda *_: model["revision"])  # the hub may have a newer one
     monkeypatch.setattr("vidmem._cli.invert_command._quiet_libraries", lambda: None)  # other tests read their messages
-    monkeypatch.setattr("vidmem._models.inversion.engine.Inverter._advance", lambda _: pytest.fail("it was inverted again"))
+    monkeypatch.setattr("vidmem._invmm.method.engine.Inverter._advance", lambda _: pytest.fail("it was inverted again"))
     monkeypatch.setattr(sys, "argv", ["vidmem", *INVERT, "--weights", str(weights / "sscd_int8")])
     monkeypatch.chdir(tmp_path)
     assert main() == 0

@@ -9,7 +9,7 @@ import pytest
 from museum.make import MUSEUM, releases_in
 from refusals import refused
 from vidmem._compat.formats import current_verdict
-from vidmem._report.gate.comparison import compare_verdicts
+from vidmem._tools.gate.comparison import compare_verdicts
 
 WHOLE = [f"{kind}/{release}" for kind in ("folders", "checkpoints", "first_pass") for release in releases_in(kind)]
 WINDOWS = [f"{kind}/{release}" for kind in ("audits", "literature") for release in releases_in(kind)]

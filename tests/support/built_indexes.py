@@ -6,7 +6,7 @@ import shutil
 
 import numpy as np
 
-from vidmem._search.faiss_index import (
+from vidmem._audit.search.faiss_index import (
     add_vectors,
     merge_indexes,
     open_for_search,

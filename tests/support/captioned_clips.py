@@ -3,9 +3,9 @@
 import numpy as np
 import pandas as pd
 
+from vidmem._audit.search.faiss_index import add_vectors, train_index
 from vidmem._models.prompts.curation import static_signals
 from vidmem._models.prompts.near_duplicates import near_duplicate_clusters
-from vidmem._search.faiss_index import add_vectors, train_index
 
 
 def clip_table(ids, **columns):

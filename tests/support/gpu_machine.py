@@ -48,7 +48,7 @@ def run_on_gpu(folder: Path, *arguments: str) -> set[str]:
 
 def _main(folder, arguments, variables, printed):
     enter(folder, folder, variables, printed)
-    from vidmem._extract import flow
+    from vidmem._audit.extract import flow
     from vidmem._workflow import script_forks
 
     run_script = script_forks.run_script

@@ -6,11 +6,11 @@ import cv2
 import numpy as np
 import skimage.data
 
+from vidmem._audit.verify.copies import judge_pair
+from vidmem._audit.verify.moments import Moment
+from vidmem._audit.verify.pairs import Pair
+from vidmem._audit.verify.rivals import Rival
 from vidmem._datasets.recording import Recording
-from vidmem._verify.copies import judge_pair
-from vidmem._verify.moments import Moment
-from vidmem._verify.pairs import Pair
-from vidmem._verify.rivals import Rival
 
 SIDE = 224
 

@@ -4,9 +4,9 @@ import numpy as np
 import torch
 from diffusers import DDIMScheduler
 
-from vidmem._models.inversion.acceptance import AcceptanceRule
-from vidmem._models.inversion.engine import Target
-from vidmem._models.inversion.plans import InversionPlan, WeightRule
+from vidmem._invmm.method.acceptance import AcceptanceRule
+from vidmem._invmm.method.engine import Target
+from vidmem._invmm.method.plans import InversionPlan, WeightRule
 
 RULE = WeightRule(check_every=5, delta=1e-2, window=8)
 PLAN = InversionPlan(RULE, AcceptanceRule(4), steps=15, batch=3, sampler_steps=3)

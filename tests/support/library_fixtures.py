@@ -49,8 +49,8 @@ def adapter(tiny_pipeline):
 def near_clips(stream, tmp_path):
     """Descriptors of forty clips by name, and opened queries near nine of them."""
     from search_corpus import descriptors, save_corpus
-    from vidmem._extract.clip_features import load_features
-    from vidmem._extract.descriptors import normalise
+    from vidmem._audit.extract.clip_features import load_features
+    from vidmem._audit.extract.descriptors import normalise
 
     clips = descriptors(stream)
     clips["c07"] = clips["c03"].copy()  # exact duplicates: a tie wherever they are found

@@ -7,8 +7,8 @@ import cv2
 import numpy as np
 import skimage.data
 
-from vidmem._pipeline.records import Corpus, Queries
-from vidmem._search.references import OpenReferences
+from vidmem._audit.pipeline.records import Corpus, Queries
+from vidmem._audit.search.references import OpenReferences
 
 FPS, HEIGHT, WIDTH, SHOT_S = 16, 96, 224, 3
 SHOTS = {

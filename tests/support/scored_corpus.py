@@ -3,18 +3,18 @@
 import numpy as np
 import pandas as pd
 
+from vidmem._audit.calibrate.calibration import calibration_scores
+from vidmem._audit.calibrate.nearest_references import Footage, References
+from vidmem._audit.extract.clip_features import load_features
+from vidmem._audit.search.references import ReferenceShards
 from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._base.identity import shard_of
 from vidmem._base.store import load_tables, save_array, save_table
-from vidmem._calibrate.calibration import calibration_scores
-from vidmem._calibrate.nearest_references import Footage, References
-from vidmem._extract.clip_features import load_features
 from vidmem._metrics.background import fit_background
 from vidmem._metrics.motion_comparison import MotionComparison
 from vidmem._metrics.motion_rule import MotionRule
-from vidmem._metrics.natural_motion import NaturalMotionFilter
 from vidmem._metrics.registry import metric_of
-from vidmem._search.references import ReferenceShards
+from vidmem._video_paper.method.natural_motion import NaturalMotionFilter
 
 MOTION = MotionRule(2, filter=NaturalMotionFilter(static=0.02))
 COMPARISON = MotionComparison(MOTION, (metric_of("ofs_k"),), fit_background("none", "", []))

@@ -5,12 +5,12 @@ from __future__ import annotations
 import numpy as np
 import pandas as pd
 
+from vidmem._audit.extract.descriptors import normalise
 from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._base.identity import shard_of
 from vidmem._base.store import save_array, save_table
-from vidmem._extract.descriptors import normalise
 from vidmem._metrics.motion_rule import MotionRule
-from vidmem._metrics.natural_motion import NaturalMotionFilter
+from vidmem._video_paper.method.natural_motion import NaturalMotionFilter
 
 MOTION = MotionRule(3, filter=NaturalMotionFilter(0.0, 1.1, -1.0))
 

@@ -1,10 +1,10 @@
 """Tables of findings that are written out by hand, and the answer on them."""
 
+from vidmem._audit.decide.evidence import Evidence, Rate
+from vidmem._audit.decide.rules import Circumstances, answer
+from vidmem._audit.decide.table import LEAK, findings_from
+from vidmem._audit.verify.grades import HELD_OUT
 from vidmem._base.statistics import IntervalRule
-from vidmem._decide.evidence import Evidence, Rate
-from vidmem._decide.rules import Circumstances, answer
-from vidmem._decide.table import LEAK, findings_from
-from vidmem._verify.grades import HELD_OUT
 
 FOUND = {
     "copy": {"score": 0.9, "reaches_threshold": True, "tested": True, "pixels_show_copy": True},

@@ -2,10 +2,10 @@
 
 import numpy as np
 
+from vidmem._audit.footage.versions import EXCERPT, Version
+from vidmem._audit.keeping.pairs import Origin, pair_table
+from vidmem._audit.keeping.tables import duplicate_tables
 from vidmem._base.clip_table import clip_row, clip_table
-from vidmem._duplicates.answer import duplicate_tables
-from vidmem._duplicates.compare.versions import EXCERPT, Version
-from vidmem._duplicates.pairs import Origin, pair_table
 
 JUNK = {"status": "undecodable", "reason": "junk"}
 OWN = {"equal": (0, 0), "within": (0, np.inf)}

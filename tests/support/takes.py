@@ -8,8 +8,8 @@ import numpy as np
 from scipy.interpolate import CubicSpline
 
 from image_pairs import photograph
+from vidmem._audit.verify.moments import Moment
 from vidmem._datasets.recording import Recording, content_fingerprint
-from vidmem._verify.moments import Moment
 
 SIDE, CAMERA_HZ = 96, 24
 PIXELS = np.dstack(np.meshgrid(range(SIDE), range(SIDE))).astype(float)

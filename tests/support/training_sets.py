@@ -11,12 +11,12 @@ import numpy as np
 import pandas as pd
 from PIL import Image
 
+from vidmem._audit.keeping.tables import Tables
+from vidmem._datasets.examples.assembly import Examples
 from vidmem._datasets.listing import list_source
-from vidmem._duplicates.answer import Tables
-from vidmem._duplicates.examples.assembly import Examples
-from vidmem._duplicates.split.choice import SIDES, split_table
-from vidmem._duplicates.split.folder import SplitFolder
-from vidmem._duplicates.split.sides import Sides
+from vidmem._tools.split.choice import SIDES, split_table
+from vidmem._tools.split.folder import SplitFolder
+from vidmem._tools.split.sides import Sides
 
 
 def content_of(name):

@@ -12,35 +12,43 @@ from pathlib import Path
 
 import pytest
 
+from vidmem._base.code_digest import imported_modules
+
 LAYERS = (
     ("errors",),
     ("_compat",),
     ("_base",),
     ("_config",),
     ("_weights", "_video"),
-    ("_datasets", "_metrics", "_align"),
-    ("_extract",),
-    ("_search",),
-    ("_verify",),
-    ("_duplicates/compare",),
+    ("_video_paper/method",),
+    ("_datasets", "_metrics"),
     ("_models",),
-    ("_sources", "_compat/wrong_models"),
-    ("_calibrate",),
-    ("_decide",),
-    ("_duplicates",),
-    ("_pipeline",),
-    ("_detection",),
-    ("_report",),
+    ("_compat/wrong_models",),
+    ("_audit/align",),
+    ("_audit/extract",),
+    ("_audit/search",),
+    ("_audit/verify",),
+    ("_audit/footage",),
+    ("_audit/sources", "_invmm"),
+    ("_audit/calibrate",),
+    ("_audit/decide",),
+    ("_audit/keeping",),
+    ("_audit/pipeline",),
+    ("_audit", "_video_paper/detection"),
+    ("_audit/report",),
+    ("_video_paper", "_invmm/exhibits"),
+    ("_tools",),
     ("_workflow",),
     ("_api",),
-    ("_follow",),
+    ("_tools/follow", "_invmm/call"),
     ("_cli", "extend", "metrics"),
     ("_compat/forwarding",),
     ("__init__", "__main__"),
 )
-"""Packages from the bottom up. Those of one layer do not import each other."""
-APART = ("_duplicates/compare", "_compat/wrong_models", "_compat/forwarding")
-"""Parts of a package that have a layer of their own."""
+"""Packages from the bottom up. Those of one layer do not import each other. A module belongs to the longest name that fits."""
+GUESTS = {"_invmm/planning": "_workflow"}
+"""A folder that lies with its subject -> the package whose code it is."""
+PACKAGES = [package for layer in LAYERS for package in layer]
 
 
 def modules_of(library: Path) -> dict[str, Path]:
@@ -62,7 +70,9 @@ def arrows_of(library: Path) -> set[tuple[str, str]]:
 
 
 def package_of(module: str) -> str:
-    return next((part for part in APART if module.startswith(part)), module.partition("/")[0])
+    fitting = [name for name in (*PACKAGES, *GUESTS) if f"{module}/".startswith(f"{name}/")]
+    package = max(fitting, key=len, default=module)
+    return GUESTS.get(package, package)
 
 
 def upward(arrows: set[tuple[str, str]]) -> list[tuple[str, str]]:
@@ -87,9 +97,8 @@ def circles(arrows: set[tuple[str, str]]) -> set[str]:
 
 
 def test_every_module_lies_in_a_package(root):
-    packages = {package for layer in LAYERS for package in layer}
     modules = modules_of(root / "workflow_scripts/vidmem")
-    assert {module for module in modules if package_of(module) not in packages} == set()
+    assert {module for module in modules if package_of(module) not in PACKAGES} == set()
 
 
 def test_imports_run_downwards(root):
@@ -106,11 +115,17 @@ def test_no_two_folders_import_each_other(root):
     assert circles(between) == set()
 
 
-def test_contributors_are_shown_these_layers(root):
+def test_contributors_are_shown_every_package(root):
     table = (root / "CONTRIBUTING.md").read_text().partition("### The packages")[2].partition("###")[0]
-    shown = [tuple(re.findall(r"`(\w+)`", cell)) for cell in re.findall(r"^\| (`.*?) \|", table, re.MULTILINE)]
-    layers = [tuple(package for package in layer if package not in APART) for layer in LAYERS[:-1]]
-    assert shown == [layer for layer in reversed(layers) if layer]
+    shown = {name for cell in re.findall(r"^\| (`.*?) \|", table, re.MULTILINE) for name in re.findall(r"`(\w+)`", cell)}
+    assert shown == {package.partition("/")[0] for layer in LAYERS[:-1] for package in layer}
+
+
+def test_the_audit_and_the_papers_import_no_tool(root):
+    """Not by way of another package either."""
+    library = root / "workflow_scripts/vidmem"
+    modules = [name for name in modules_of(library) if name.startswith(("_audit", "_video_paper", "_invmm/method"))]
+    assert [name for name in imported_modules(library, modules) if name.startswith("_tools")] == []
 
 
 def test_the_library_imports_itself_by_relative_names(root):
@@ -125,17 +140,17 @@ def test_the_library_imports_itself_by_relative_names(root):
 def test_folders_export_nothing(root):
     """A digest follows modules: what a folder hands on, it would not find."""
     empty = [path for path in (root / "workflow_scripts/vidmem").rglob("__init__.py") if path.parent.name != "vidmem"]
-    assert len(empty) == len({path.parent for path in (root / "workflow_scripts/vidmem").glob("*/**/*.py")})
+    assert {path.parent for path in empty} == {path.parent for path in (root / "workflow_scripts/vidmem").glob("*/**/*.py")}
     assert [path for path in empty if len(ast.parse(path.read_text()).body) > 1] == []
 
 
 @pytest.mark.parametrize(
     ("files", "up", "round_about"),
     [
-        ({"_base/a.py": "from .._search import b\n", "_search/b.py": ""}, [("_base/a", "_search/b")], set()),
+        ({"_base/a.py": "from .._audit.search import b\n", "_audit/search/b.py": ""}, [("_base/a", "_audit/search/b")], set()),
         (
-            {"_search/a.py": "def f():\n    from .._models.b import c\n", "_models/b.py": ""},
-            [("_search/a", "_models/b")],
+            {"_datasets/a.py": "def f():\n    from .._models.b import c\n", "_models/b.py": ""},
+            [("_datasets/a", "_models/b")],
             set(),
         ),
         ({"_base/a.py": "from .b import c\n", "_base/b.py": "def f():\n    from . import a\n"}, [], {"_base/a", "_base/b"}),
@@ -185,9 +200,9 @@ def has(place: Path, name: str) -> bool:
 
 def test_decisions_load_no_plotting_library(root):
     names = [
-        f"vidmem.{package}.{path.stem}"
-        for package in ("_decide", "_report")
-        for path in (root / "workflow_scripts/vidmem" / package).glob("*.py")
+        f"vidmem._audit.{package}.{path.stem}"
+        for package in ("decide", "report")
+        for path in (root / "workflow_scripts/vidmem/_audit" / package).glob("*.py")
     ]
     program = f"import sys, {', '.join(names)}; print('matplotlib' in sys.modules)"
     ended = subprocess.run([sys.executable, "-c", program], cwd=root / "workflow_scripts", capture_output=True, text=True)

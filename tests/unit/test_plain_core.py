@@ -5,7 +5,7 @@ import re
 
 import pytest
 
-CORE = ("_pipeline", "_verify", "_align", "_decide")
+CORE = ("_audit/pipeline", "_audit/verify", "_audit/align", "_audit/decide")
 FORMATTER_OFF = re.compile(r"#\s*fmt:\s*(skip|off)")
 
 

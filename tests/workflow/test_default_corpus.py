@@ -2,8 +2,8 @@
 
 import pytest
 
-from vidmem._extract.clip_features import load_features
-from vidmem._metrics.content import gsscd
+from vidmem._audit.extract.clip_features import load_features
+from vidmem._video_paper.method.content import gsscd
 from workflow_helpers import ROOT
 
 pytestmark = pytest.mark.slow

@@ -14,9 +14,9 @@ from skimage import data
 import vidmem
 from forked_snakemake import command
 from long_videos import seconds, write
+from vidmem._audit.decide.review import contents_of
 from vidmem._base.seeding import seed_of
 from vidmem._cli.command import snakemake_call
-from vidmem._decide.review import contents_of
 from vidmem._video.keyframes import keyframes
 from vidmem.errors import VidmemError
 from workflow_helpers import ROOT
@@ -220,7 +220,7 @@ def test_a_split_is_not_read_again_and_an_audit_names_the_groups(folder, split, 
     write(tmp_path / "samples/copy.mp4", seconds("two", 0.5, 2.5))
     cache = {"descriptors": FAST["descriptors"], "progress": False, "cache": tmp_path / "cache"}
     vidmem.split(folder / "clips", tmp_path / "data", 0.4, **cache)
-    with mock.patch("vidmem._extract.indexing.keyframes", wraps=keyframes) as indexed:
+    with mock.patch("vidmem._audit.extract.indexing.keyframes", wraps=keyframes) as indexed:
         vidmem.duplicates(tmp_path / "data/training", tmp_path / "data/held-out", **cache)
     assert indexed.call_count == 0
     assert command(folder, "audit", "--training", "clips", "--generated", tmp_path / "samples", *QUICK).returncode == 0

@@ -56,7 +56,7 @@ def test_the_video_papers_audit(project):
 
     users = audit(folder, config, "all")
 
-    assert users >= {"vidmem._extract.descriptors", "vidmem._extract.flow", "vidmem._search.exact_gpu"}
+    assert users >= {"vidmem._audit.extract.descriptors", "vidmem._audit.extract.flow", "vidmem._audit.search.exact_gpu"}
     assert "vidmem._models.placement" in users
     root = folder / "results/gpu"
     made = pd.concat(map(pd.read_parquet, root.glob("data/*/*.clips.parquet")))
@@ -69,7 +69,7 @@ def test_the_video_papers_audit(project):
 def test_images_with_the_default_network_on_the_gpu(project):
     folder = project()
     # Each job would describe the blank test images first, which takes this network half a minute on a CPU.
-    (plain,) = (folder / "workflow_scripts/vidmem/_extract").glob("plain-sscd-288-*.npy")
+    (plain,) = (folder / "workflow_scripts/vidmem/_audit/extract").glob("plain-sscd-288-*.npy")
     shutil.copy(plain, plain.with_name(plain.name.replace("288", "288-gpu", 1)))
     for number in range(2):
         small_data.write_picture(folder / f"images/{number}.png", number)
@@ -84,5 +84,5 @@ def test_images_with_the_default_network_on_the_gpu(project):
         "descriptors": {"preset": "sscd-288-gpu"},
         "search": {"method": "exact", "gpu": True},
     }
-    assert audit(folder, config, "content") >= {"vidmem._extract.descriptors", "vidmem._search.exact_gpu"}
+    assert audit(folder, config, "content") >= {"vidmem._audit.extract.descriptors", "vidmem._audit.search.exact_gpu"}
     assert pd.read_csv(folder / "results/gpu/content.csv")["verified"].sum() == 1

@@ -10,7 +10,7 @@ import yaml
 
 import vidmem
 from vidmem._base.statistics import share_interval
-from vidmem._detection.detectors import load_detector
+from vidmem._video_paper.detection.detectors import load_detector
 from workflow_helpers import ROOT
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("default_audit")]

@@ -23,11 +23,11 @@ from museum.make import MUSEUM, releases_in, unpack
 from refusals import refused
 from trainer_folders import fill, view
 from vidmem._api.inputs import many_items
+from vidmem._audit.extract import indexing
+from vidmem._audit.report.phrases import THREE_WORDS
 from vidmem._cli.command import snakemake_call
 from vidmem._datasets.own_layouts import list_folder
 from vidmem._datasets.reading import read_item
-from vidmem._extract import indexing
-from vidmem._report.phrases import THREE_WORDS
 from vidmem._workflow.estimate.dry_run import parse_job_stats
 from workflow_helpers import ROOT
 
@@ -132,7 +132,7 @@ def test_an_output_defines_the_three_words_and_claims_no_held_out_items(folder, 
 
 
 def test_a_scan_of_videos_equals_the_workflow_and_starts_no_process(folder, audited, monkeypatch):
-    monkeypatch.setattr("vidmem._report.verdict.code_commit", lambda folder: None)
+    monkeypatch.setattr("vidmem._audit.report.verdict.code_commit", lambda folder: None)
     monkeypatch.setattr(subprocess, "Popen", None)
     result = vidmem.scan(folder / "clips", str(folder / "samples"), descriptors=FAST, progress=False)
     stored = vidmem.load_results(folder / "results/samples")
@@ -235,8 +235,9 @@ def test_a_scan_imports_nothing_that_generates_or_draws(folder):
     environment = os.environ | {"PYTHONPATH": str(ROOT / "workflow_scripts")}
     ended = subprocess.run([sys.executable, "-c", program], cwd=folder, env=environment, capture_output=True, text=True)
     modules = [name for name in ended.stdout.split() if name.partition(".")[0] == "vidmem"]
-    assert "vidmem._pipeline.steps" in modules, ended.stderr[-2000:]
-    assert not [name for name in modules if re.match(r"vidmem\.(_models|_detection|_report\.(exhibits|pages))", name)]
+    assert "vidmem._audit.steps" in modules, ended.stderr[-2000:]
+    unwanted = r"vidmem\.(_models|_invmm|_tools|_video_paper\.(detection|exhibits)|_audit\.report\.(exhibits|pages))"
+    assert not [name for name in modules if re.match(unwanted, name)]
     assert {"torch", "matplotlib", "snakemake"}.isdisjoint(ended.stdout.split())
 
 
@@ -250,7 +251,7 @@ def test_an_image_that_a_trainer_squashed_is_verified_and_named_by_its_own_file(
 
 
 def test_the_verdict_and_the_statement_name_wrong_samples(monkeypatch):
-    monkeypatch.setattr("vidmem._report.verdict._why_wrong", lambda run, name: "its first frame was stretched")
+    monkeypatch.setattr("vidmem._audit.report.verdict._why_wrong", lambda run, name: "its first frame was stretched")
     result = vidmem.scan([view(0), view(1)], [view(2)], descriptors=FAST, progress=False)
     for text in (result.verdict["models"]["generated"]["wrong_samples"], (result.path / "statement.md").read_text()):
         assert "must be generated again: its first frame was stretched" in text
@@ -318,7 +319,7 @@ def test_what_cannot_be_compared_is_told(tmp_path):
 
 
 def test_a_folder_without_samples_is_refused_before_any_job(tmp_path, monkeypatch):
-    monkeypatch.setattr("vidmem._pipeline.steps.extract", lambda *_: pytest.fail("a job ran"))
+    monkeypatch.setattr("vidmem._audit.steps.extract", lambda *_: pytest.fail("a job ran"))
     refused(lambda: vidmem.scan([view(0)], tmp_path, progress=False), "at least one sample")
 
 

@@ -19,16 +19,16 @@ from PIL import Image
 import vidmem
 from long_videos import FPS, film, seconds, write
 from vidmem._api.results import read_matches
+from vidmem._audit.extract import indexing
+from vidmem._audit.pipeline import records
+from vidmem._audit.verify.moments import SOURCE_REACH_S
 from vidmem._base import cache as cache_module
 from vidmem._cli.command import snakemake_call
 from vidmem._datasets import reading
 from vidmem._datasets import recording as recording_module
 from vidmem._datasets.items.item import Place
 from vidmem._datasets.items.places import part_text
-from vidmem._extract import indexing
 from vidmem._metrics.cofs import COFS
-from vidmem._pipeline import records
-from vidmem._verify.moments import SOURCE_REACH_S
 from vidmem._video import decode, reader
 from vidmem._video.images import USUAL
 

@@ -14,8 +14,8 @@ import vidmem
 from long_videos import write
 from sweeps import slow_except
 from trainer_folders import fill, listed, pan, read_all, view
+from vidmem._audit.extract import descriptors, flow
 from vidmem._base.machine.faults import MachineError
-from vidmem._extract import descriptors, flow
 from vidmem._video import reader
 from workflow_helpers import SMOKE
 
@@ -73,7 +73,7 @@ def test_a_gpu_that_is_full_for_a_moment_loses_no_training_image(monkeypatch):
     monkeypatch.setenv("VIDMEM_PRETEND_GPUS", "1")
     full = torch.OutOfMemoryError("CUDA out of memory")
     calls = break_calls(monkeypatch, torch.nn.functional, "conv2d", full, lambda number: number == 1)
-    monkeypatch.setattr("vidmem._extract.indexing.shipped_descriptors", lambda _: torch.zeros(1, 512).numpy())
+    monkeypatch.setattr("vidmem._audit.extract.indexing.shipped_descriptors", lambda _: torch.zeros(1, 512).numpy())
     found = vidmem.compare(view(0), view(0), descriptors="sscd-288-gpu", progress=False)
     assert (found.verified, len(calls) > 1) == (True, True)
 

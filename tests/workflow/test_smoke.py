@@ -130,7 +130,7 @@ def test_provenance_is_in_the_rows(smoke):
 
 
 def test_verdict_fits_its_schema_and_the_table(smoke):
-    from vidmem._report.verdict import check_verdict
+    from vidmem._audit.report.verdict import check_verdict
 
     verdict = json.loads((smoke[0] / "results/smoke/verdict.json").read_text())
     check_verdict(verdict, ROOT / "rules/schemas/verdict.schema.yaml")
@@ -227,8 +227,8 @@ def test_lint_is_clean(run):
 
 
 def test_index_says_what_it_is(smoke):
+    from vidmem._audit.search.faiss_index import open_index, shards_and_rows
     from vidmem._base.store import load_array
-    from vidmem._search.faiss_index import open_index, shards_and_rows
 
     root = smoke[0] / "results/smoke"
     for kind, array in (("content", "descriptors"), ("motion", "flows")):
@@ -277,8 +277,8 @@ def test_index_and_exact_search_agree(smoke, run, tmp_path):
 @pytest.mark.slow
 def test_another_metric_of_content_is_another_verdict(smoke, run, tmp_path):
     """The verdict follows the metric, searched exactly; nothing is generated again, and GSSCD stays in its columns."""
-    from vidmem._extract.clip_features import load_features
-    from vidmem._metrics.content import vsscd
+    from vidmem._audit.extract.clip_features import load_features
+    from vidmem._video_paper.method.content import vsscd
 
     folder = tmp_path / "project"
     shutil.copytree(smoke[0], folder, symlinks=True)

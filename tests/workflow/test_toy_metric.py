@@ -9,10 +9,10 @@ import pandas as pd
 import pytest
 
 from exhibit_runs import run_of
+from vidmem._audit.extract.clip_features import listed_features, reference_clips
+from vidmem._audit.report.exhibits.validation import make
 from vidmem._config.completion import complete_config
 from vidmem._config.schema import load_schema
-from vidmem._extract.clip_features import listed_features, reference_clips
-from vidmem._report.exhibits.validation import make
 from vidmem._workflow.registries import registered_names
 from vidmem.errors import VidmemError
 from vidmem.extend import FrameMatch, Metric, register_metric, unregister

@@ -12,10 +12,10 @@ import pytest
 import yaml
 
 from trainer_folders import animated, fill, grid, pan, photograph, view
+from vidmem._audit.report.phrases import lost_seconds
 from vidmem._cli.command import snakemake_call
-from vidmem._report.gate.comparison import compare_verdicts
-from vidmem._report.gate.limits import check_complete
-from vidmem._report.phrases import lost_seconds
+from vidmem._tools.gate.comparison import compare_verdicts
+from vidmem._tools.gate.limits import check_complete
 from vidmem.errors import VidmemError
 
 QUICK = ["--cores", "2", "--config", "descriptors={preset: sscd-distilled-160}"]

@@ -6,9 +6,9 @@ import skimage.data
 from PIL import Image, ImageOps
 
 import vidmem
-from vidmem._extract.indexing import Describer
-from vidmem._report.summary import notes_of
-from vidmem._sources import table as sources
+from vidmem._audit.extract.indexing import Describer
+from vidmem._audit.report.summary import notes_of
+from vidmem._audit.sources import table as sources
 
 N_SOURCES, N_MEMORIZED = 24, 6
 

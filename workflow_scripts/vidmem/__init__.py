@@ -22,15 +22,15 @@ if TYPE_CHECKING:
 
     from ._api.calls import compare, scan
     from ._api.duplicates import Duplicates, duplicates, split
-    from ._api.inversion.call import invert
-    from ._api.inversion.result import InversionResult
     from ._api.results import Comparison, Result, load_results
     from ._base.machine.faults import MachineError
-    from ._detection.adjustment import AdjustmentPlan
-    from ._detection.detectors import Detector, load_detector
-    from ._detection.guard import Guard, GuardedOutput
-    from ._detection.watch import Look, Watch
+    from ._invmm.call.call import invert
+    from ._invmm.call.result import InversionResult
     from ._models.wrapping.call import wrap
+    from ._tools.mitigation.adjustment import AdjustmentPlan
+    from ._tools.mitigation.guard import Guard, GuardedOutput
+    from ._tools.watch import Look, Watch
+    from ._video_paper.detection.detectors import Detector, load_detector
 
 __version__ = "0.8.0"
 __all__ = [
@@ -98,7 +98,7 @@ def guard(
         The guarded pipeline; see vidmem.Guard.
     """
     _require("guard")
-    from ._detection.guard import guard  # torch is imported only where it is used
+    from ._tools.mitigation.guard import guard  # torch is imported only where it is used
 
     return guard(pipeline, detector, rate, action)
 
@@ -113,6 +113,6 @@ def watch(pipeline: diffusers.DiffusionPipeline, corpus: Path | str, every: int 
         settings: see vidmem.Watch.
     """
     _require("watch")
-    from ._detection.watch import Watch
+    from ._tools.watch import Watch
 
     return Watch(pipeline, corpus, every, **settings)

@@ -14,12 +14,8 @@ if TYPE_CHECKING:
     from ._datasets.items.item import Item, make_item, place_inside
     from ._datasets.layouts import Columns, Container, Layout, register_layout
     from ._metrics.background import GRID, on_grid
-    from ._metrics.content import FrameMatch, FrameMatches
     from ._metrics.flow_encoder import Alignment, FlowEncoder, SegmentAligner
-    from ._metrics.flow_measures import affine_fields
-    from ._metrics.motion import check_flows
     from ._metrics.motion_rule import MotionRule, ofs_by_rule
-    from ._metrics.natural_motion import NaturalMotionFilter
     from ._metrics.record import Metric
     from ._metrics.registry import register_metric
     from ._models.families.checkpoints import Renaming, filled, renamed
@@ -28,6 +24,10 @@ if TYPE_CHECKING:
     from ._models.generation.attention import CrossAttention
     from ._models.generation.detector_records import DetectorRecord, register_detector
     from ._models.generation.guidance import GuidancePass
+    from ._video_paper.method.content import FrameMatch, FrameMatches
+    from ._video_paper.method.flow_measures import affine_fields
+    from ._video_paper.method.motion import check_flows
+    from ._video_paper.method.natural_motion import NaturalMotionFilter
 
 __all__ = [
     "GRID",

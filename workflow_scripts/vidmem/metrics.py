@@ -16,12 +16,12 @@ if TYPE_CHECKING:
         threshold_at,
         tpr_at_fpr,
     )
-    from ._metrics.content import FrameMatch, gsscd, sscd, vsscd
-    from ._metrics.flow_measures import angle_entropy
     from ._metrics.literature import DatasetSimilarity, PixelRate, carlini_rate, dataset_similarity, f_mem
-    from ._metrics.magnitudes import content_magnitude, motion_magnitude
-    from ._metrics.motion import WindowMatch, best_window, normalise_flows, ofs_k, ofs_windows
-    from ._metrics.natural_motion import natural_motion
+    from ._video_paper.method.content import FrameMatch, gsscd, sscd, vsscd
+    from ._video_paper.method.flow_measures import angle_entropy
+    from ._video_paper.method.magnitudes import content_magnitude, motion_magnitude
+    from ._video_paper.method.motion import WindowMatch, best_window, normalise_flows, ofs_k, ofs_windows
+    from ._video_paper.method.natural_motion import natural_motion
 
 __all__ = [
     "DatasetSimilarity",

@@ -18,8 +18,8 @@ def rules_of(root):
 def test_the_modules_behind_a_stage_are_found_by_its_imports(root):
     generation = script_modules(root / "workflow_scripts", "generate_clips")
     assert {"_base/identity", "_base/seeding", "_models/generation/guidance", "_models/families/lavie"} <= set(generation)
-    assert not [module for module in generation if module.startswith(("_report", "_calibrate", "_search"))]
-    assert "_models/inversion/engine" in script_modules(root / "workflow_scripts", "invert_images")
+    assert not [module for module in generation if module.startswith("_audit")]
+    assert "_invmm/method/engine" in script_modules(root / "workflow_scripts", "invert_images")
 
 
 def test_the_modules_of_all_families_are_behind_what_loads_a_model(root):

@@ -39,7 +39,7 @@ def search_in(program):
     """The settings before the import of the search, those during its products, and those after it."""
     PROGRAMS[program]()
     before, during = settings(), set()
-    search = importlib.import_module("vidmem._search.exact_gpu")
+    search = importlib.import_module("vidmem._audit.search.exact_gpu")
     pair_scores = search.pair_scores
 
     def noted(*clips, half):

@@ -3,6 +3,7 @@
 import numpy as np
 import pytest
 
+from vidmem._audit.extract.descriptors import normalise
 from vidmem._compat.forwarding.old_synthetic import (
     GROUP,
     KINDS,
@@ -16,7 +17,6 @@ from vidmem._compat.forwarding.old_synthetic import (
     similarity_quantiles,
     write_shards,
 )
-from vidmem._extract.descriptors import normalise
 from vidmem.errors import VidmemError
 
 

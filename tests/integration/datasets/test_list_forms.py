@@ -6,7 +6,7 @@ import pandas as pd
 import pytest
 
 from list_forms import FORMS, ROWS, UNCLEAR, save
-from vidmem._calibrate.labels import listed_labels
+from vidmem._audit.calibrate.labels import listed_labels
 from vidmem._datasets.items.item import file_state
 from vidmem._datasets.listing import list_source
 from vidmem._datasets.samples.listing import list_made

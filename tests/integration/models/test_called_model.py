@@ -22,19 +22,19 @@ from inverted_cases import describe
 from modular_folders import CLASSIC_OF
 from refusals import refused
 from sweeps import slow_except
+from vidmem._invmm.method.adapters import InvertibleModel
+from vidmem._invmm.method.engine import Inverter, Target
+from vidmem._invmm.method.pipeline_sampler import deterministic_scheduler, pipeline_samples
+from vidmem._invmm.method.plans import plan_of
+from vidmem._invmm.method.sampling import sample
 from vidmem._models.denoising.latent_layout import origins_of, probes
 from vidmem._models.generation.adapter import find_denoisers
 from vidmem._models.generation.denoiser_calls import DenoiserCall, denoiser_input, denoiser_output
 from vidmem._models.generation.output import as_frames
 from vidmem._models.generation_spec import GenerationSpec
-from vidmem._models.inversion.adapters import InvertibleModel
-from vidmem._models.inversion.engine import Inverter, Target
-from vidmem._models.inversion.orientation import upright_evidence
-from vidmem._models.inversion.pipeline_sampler import deterministic_scheduler, pipeline_samples
-from vidmem._models.inversion.plans import plan_of
-from vidmem._models.inversion.sampling import sample
 from vidmem._models.loading import load_pipeline
 from vidmem._models.signatures import starts_from_image
+from vidmem._tools.collection.orientation import upright_evidence
 from vidmem._workflow.preflight.model_sizes import check_invertible
 
 SHAPES = checkpoints.SHAPES | recent_pipelines.SHAPES | image_to_video.SHAPES

@@ -14,8 +14,8 @@ from torch.utils.data import DataLoader
 import vidmem
 from refusals import refused
 from vidmem._api.python_objects import items_in
+from vidmem._audit.extract import descriptors
 from vidmem._base.machine.private_names import WORKING_VERSIONS
-from vidmem._extract import descriptors
 from vidmem._models.networks.offloaded_gradients import differentiable
 from vidmem._models.networks.precision import hook_attribute, is_offloaded_whole, main_dtype, swaps_layers, swaps_weights
 from vidmem._models.networks.strict_loading import needed_names

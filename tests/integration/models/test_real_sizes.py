@@ -12,8 +12,8 @@ from real_sizes.hollow_gpu import HollowGpu, with_hollow_weights
 from real_sizes.jobs import rehearse_generation, rehearse_inversion
 from real_sizes.pipelines import save_configurations
 from real_sizes.shipped import descriptor_jobs, entries, usable_bytes
+from vidmem._audit.search.exact_gpu import QUERY_ROWS, ROWS
 from vidmem._models.activation_memory import decoding_bytes, denoising_bytes
-from vidmem._search.exact_gpu import QUERY_ROWS, ROWS
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(sys.platform != "linux", reason="hollow tensors need Linux's mmap")]
 MODELS = entries("models")

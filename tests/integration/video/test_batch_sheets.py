@@ -16,8 +16,8 @@ from sweeps import slow_except
 from trainer_folders import encoded, fill, view
 from vidmem._compat.older_audits import with_other_reading, without_new_doubts
 from vidmem._datasets.reading import Wanted, read_items
-from vidmem._follow.arrivals import Snapshot
-from vidmem._follow.configuration import Configuration
+from vidmem._tools.follow.arrivals import Snapshot
+from vidmem._tools.follow.configuration import Configuration
 from vidmem._workflow.setup.folder_options import Parser, add_options
 
 EVENTS = "samples/events.out.tfevents.1767268800.node.1.0"

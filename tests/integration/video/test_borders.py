@@ -5,10 +5,10 @@ import pytest
 import skimage.data
 from PIL import Image
 
-from vidmem._extract.flow import clip_flows, load_estimator
-from vidmem._metrics.flow_measures import flow_features
+from vidmem._audit.extract.flow import clip_flows, load_estimator
 from vidmem._video.borders import without_borders
 from vidmem._video.regions import FRAME
+from vidmem._video_paper.method.flow_measures import flow_features
 
 PHOTO = np.asarray(Image.fromarray(skimage.data.astronaut()).resize((300, 300)))
 PAN = np.stack([PHOTO[60:204, 4 * n : 4 * n + 104] for n in range(6)])  # a camera that goes to the right

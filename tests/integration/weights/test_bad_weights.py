@@ -10,8 +10,8 @@ from safetensors.torch import save
 import vidmem
 from long_videos import seconds, write
 from refusals import refused
-from vidmem._extract.descriptors import PRESETS, load_encoder
-from vidmem._extract.flow import load_estimator
+from vidmem._audit.extract.descriptors import PRESETS, load_encoder
+from vidmem._audit.extract.flow import load_estimator
 
 STATE = {"weight": torch.arange(600.0).reshape(20, 30), "bias": torch.ones(20)}
 
@@ -57,7 +57,7 @@ BAD = {
 def network(monkeypatch):
     """A stand-in for RAFT, because the tests' environment lacks torchvision."""
     network = torch.nn.Linear(30, 20)
-    monkeypatch.setattr("vidmem._extract.flow.raft_network", lambda _: network)
+    monkeypatch.setattr("vidmem._audit.extract.flow.raft_network", lambda _: network)
     return network
 
 
@@ -104,7 +104,7 @@ def test_a_fault_of_the_machine_is_not_blamed_on_the_file(fault, network, file, 
 
 def test_bad_weights_are_not_blamed_on_the_video_that_first_needs_them(weights, file, tmp_path, monkeypatch):
     file.write_bytes(BAD["page"][0])
-    monkeypatch.setattr("vidmem._extract.indexing.load_encoder", lambda preset, *_: load_encoder(preset, file))
+    monkeypatch.setattr("vidmem._audit.extract.indexing.load_encoder", lambda preset, *_: load_encoder(preset, file))
     videos = [[write(tmp_path / f"{name}.mp4", seconds(name, 0, 1))] for name in ("one", "two")]
     error = refused(lambda: vidmem.scan(*videos, weights=weights / "sscd_int8", progress=False), "a web page")
     assert error.where == str(file)

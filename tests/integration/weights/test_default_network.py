@@ -13,10 +13,10 @@ import torch
 
 from file_server import serving, write_wheel
 from refusals import refused
-from vidmem._api.inversion.call import weights_for
 from vidmem._base.hashes import hash_file
 from vidmem._base.machine.faults import MachineError
 from vidmem._base.store import save_table
+from vidmem._invmm.call.call import weights_for
 from vidmem._weights import download, package_index
 from vidmem._weights.fetch import fetch_weights, user_weights
 from vidmem._weights.installer_settings import InstallerSettings

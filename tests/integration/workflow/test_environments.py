@@ -11,7 +11,7 @@ from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
 
 from reached_imports import Place, reached_packages
-from vidmem._report.exhibits.catalogue import FIGURES, PAPER, TABLES
+from vidmem._audit.report.exhibits.catalogue import FIGURES, PAPER, TABLES, module_of
 from vidmem._workflow.preflight.machine_needs import DISTRIBUTIONS
 
 OTHER_BUILDS = {"faiss-gpu": "faiss-cpu", "pytorch-cpu": "torch"}
@@ -23,16 +23,16 @@ ONLY_WITH_MODELS = {
         ("vidmem._models.generation.detector_records", f"_{name}_reader")
         for name in ("entropy", "ending", "alignment", "stability", "motion_stability", "curvature")
     ),
-    ("vidmem._extract.flow", "_Raft"),
+    ("vidmem._audit.extract.flow", "_Raft"),
 }
 """Code for a loaded model or for RAFT. A rule that runs it gets torch.yaml or torch-cpu.yaml."""
 ONLY_WITH_TORCH = {
     ("vidmem._base.machine.cuda", "_fault"),
-    ("vidmem._extract.descriptors", "_load_integers"),
-    ("vidmem._extract.descriptors", "_load_torchscript"),
-    ("vidmem._search.exact_gpu", ""),
-    ("vidmem._search.exact_gpu", "search_clips_gpu"),
-    ("vidmem._search.faiss_gpus", "_check_room"),
+    ("vidmem._audit.extract.descriptors", "_load_integers"),
+    ("vidmem._audit.extract.descriptors", "_load_torchscript"),
+    ("vidmem._audit.search.exact_gpu", ""),
+    ("vidmem._audit.search.exact_gpu", "search_clips_gpu"),
+    ("vidmem._audit.search.faiss_gpus", "_check_room"),
 }
 """Code for a GPU or for SSCD in torch. The settings that choose it also choose an environment with torch."""
 
@@ -74,7 +74,7 @@ def jobs(root: Path) -> Iterator[tuple[str, list[Place], set[str]]]:
             continue
         special, name, usual = re.fullmatch(r'(.*) if subject == "(\w+)" else (.*)', expression).groups()
         for subject in SUBJECTS:
-            module = f"vidmem._report.exhibits.{subject}"
+            module = "vidmem." + module_of(subject).replace("/", ".")
             starts = [(script, ""), (module, ""), (module, "make")]
             yield f"show_{subject}", starts, environments_in(special if subject == name else usual, rules)
 

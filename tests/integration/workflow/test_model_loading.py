@@ -11,13 +11,13 @@ import pytest
 import yaml
 
 import small_data
-from vidmem._api.inversion import call
-from vidmem._api.inversion.options import Options
 from vidmem._base.machine.devices import Device, try_lock
 from vidmem._base.store import save_json
 from vidmem._cli.arguments import parse
 from vidmem._config.audit import Audit
 from vidmem._config.sharding import FITTED, models_to_fit
+from vidmem._invmm.call import call
+from vidmem._invmm.call.options import Options
 from vidmem._models.built_sizes import count_parameters
 from vidmem._workflow.estimate import fitted_models
 from vidmem._workflow.estimate.cost import planned_device

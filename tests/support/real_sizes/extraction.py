@@ -10,8 +10,8 @@ import numpy as np
 import torch
 
 from sscd_layout import Sscd
-from vidmem._extract import descriptors, flow
-from vidmem._search import exact_gpu
+from vidmem._audit.extract import descriptors, flow
+from vidmem._audit.search import exact_gpu
 
 from .hollow_gpu import HollowGpu, with_hollow_weights
 

@@ -12,16 +12,16 @@ from unittest.mock import patch
 import numpy as np
 
 from vidmem._config.audit import generation_keys
+from vidmem._invmm.method import adapters, gradients, inputs
+from vidmem._invmm.method.engine import Inverter, Target
+from vidmem._invmm.method.membership import membership_scores
+from vidmem._invmm.method.plans import configured_plan
+from vidmem._invmm.method.replicas import Likeness
 from vidmem._models import loading, placement
 from vidmem._models.generation import adapter
 from vidmem._models.generation.detector_records import asked, need_attention
 from vidmem._models.generation.guidance import StopGeneration
 from vidmem._models.generation.probes import probe_rows
-from vidmem._models.inversion import adapters, gradients, inputs
-from vidmem._models.inversion.engine import Inverter, Target
-from vidmem._models.inversion.membership import membership_scores
-from vidmem._models.inversion.plans import configured_plan
-from vidmem._models.inversion.replicas import Likeness
 from vidmem._models.networks.precision import networks_of
 
 from .hollow_gpu import HollowGpu

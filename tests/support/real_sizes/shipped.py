@@ -8,9 +8,9 @@ from typing import Any
 import yaml
 
 from sized_audits import ROOT
+from vidmem._audit.extract.descriptors import PRESETS
 from vidmem._config.completion import complete_config
 from vidmem._config.schema import load_schema
-from vidmem._extract.descriptors import PRESETS
 
 Config = dict[str, Any]
 PATTERNS = ("video-dit.yaml", "paper-*.yaml", "ddpm-cifar10*.yaml")

@@ -9,6 +9,7 @@ import numpy as np
 import pandas as pd
 import pytest
 
+from vidmem._audit.extract.clip_features import load_features
 from vidmem._base.checksums import recipe_of
 from vidmem._base.file_dates import outdate, redate
 from vidmem._base.identity import shard_of, slug
@@ -30,7 +31,6 @@ from vidmem._base.store import (
     write_atomic,
     writing,
 )
-from vidmem._extract.clip_features import load_features
 from vidmem.errors import VidmemError
 
 

@@ -13,17 +13,17 @@ import pytest
 
 import vidmem
 from refusals import refused
+from vidmem._audit.calibrate.thresholds import Threshold, load_in_force
+from vidmem._audit.report.exhibits.table_files import to_latex
+from vidmem._audit.report.verdict_file import read_verdict
+from vidmem._audit.search.pairing import MATCHED, MISMATCHED, partners_of
 from vidmem._base import store
 from vidmem._base.checksums import sign_table
-from vidmem._calibrate.thresholds import Threshold, load_in_force
 from vidmem._compat.formats import KNOWN, NUMBER
-from vidmem._detection.detectors import Detector, load_detector, save_detectors
-from vidmem._models.inversion.outcome import join_presets, split_presets
-from vidmem._report.exhibits.table_files import to_latex
-from vidmem._report.gate.comparison import compare_verdicts
-from vidmem._report.gate.rows import COLUMNS, gate_text
-from vidmem._report.verdict_file import read_verdict
-from vidmem._search.pairing import MATCHED, MISMATCHED, partners_of
+from vidmem._invmm.method.outcome import join_presets, split_presets
+from vidmem._tools.gate.comparison import compare_verdicts
+from vidmem._tools.gate.rows import COLUMNS, gate_text
+from vidmem._video_paper.detection.detectors import Detector, load_detector, save_detectors
 
 FIRST, SECOND, THIRD, FOURTH = "c2f3d33", "653d54d", "b8fa1d5", "17c07a6"
 FIFTH, SIXTH, SEVENTH, EIGHTH, NINTH = "22ea0ed", "4ce4cb46", "7ca08d91", "fb8af33a", "6e8024d6"

@@ -10,6 +10,8 @@ from PIL import Image
 
 from footage import picture
 from hub import COMMIT, fill_cache
+from vidmem._audit.report.rate_tables import real_rows
+from vidmem._audit.search.scores import VerdictRule
 from vidmem._base.clip_table import query_clips, usable
 from vidmem._base.statistics import IntervalRule
 from vidmem._datasets.availability import locate_item
@@ -17,8 +19,6 @@ from vidmem._datasets.items.item import Place
 from vidmem._datasets.items.places import resolve_path
 from vidmem._datasets.listing import digest_shards, list_corpus, list_source
 from vidmem._datasets.reading import read_clips, read_item
-from vidmem._report.rate_tables import real_rows
-from vidmem._search.scores import VerdictRule
 from vidmem.errors import ClipError, VidmemError
 
 

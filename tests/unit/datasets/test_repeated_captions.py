@@ -7,6 +7,8 @@ import pandas as pd
 import pytest
 
 from footage import write_video
+from vidmem._audit.report.phrases import part_warning
+from vidmem._audit.report.searched_part import searched_part
 from vidmem._config.completion import complete_config
 from vidmem._datasets import fraction
 from vidmem._datasets.availability import listed_otherwise
@@ -14,8 +16,6 @@ from vidmem._datasets.listing import list_source, listed_items
 from vidmem._datasets.listing_files import KEPT_LISTS
 from vidmem._models.prompts.audit_prompts import prompts_of_shards
 from vidmem._models.prompts.caption_ranks import ranks_by_repeats
-from vidmem._report.phrases import part_warning
-from vidmem._report.searched_part import searched_part
 from vidmem._workflow.part_files import save_part_files
 from vidmem._workflow.sizing.measuring import measure_corpus
 from vidmem.errors import VidmemError

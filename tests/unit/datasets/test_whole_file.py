@@ -4,8 +4,8 @@ import numpy as np
 import pytest
 from PIL import Image
 
+from vidmem._audit.report.exhibits.playable_clips import save_mp4
 from vidmem._datasets.whole_file import FILE_SET, MOST, file_items, read_file, windows_of
-from vidmem._report.exhibits.playable_clips import save_mp4
 from vidmem.errors import VidmemError
 
 CORPUS = {"frames": 4, "size": [32, 32], "min_information": 0.0, "max_damaged": 1.0,

@@ -27,10 +27,10 @@ from vidmem._metrics.background import (
     whitened_fields,
     without_background,
 )
-from vidmem._metrics.motion import EPSILON, mirror_flows
 from vidmem._metrics.motion_comparison import MotionComparison, configured_rule, variants_of
 from vidmem._metrics.motion_rule import MotionRule, ofs_by_rule
 from vidmem._metrics.registry import metric_of
+from vidmem._video_paper.method.motion import EPSILON, mirror_flows
 
 EVEN = np.ones((2, GRID, GRID), np.float32)
 

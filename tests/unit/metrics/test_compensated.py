@@ -5,14 +5,14 @@ import pandas as pd
 import pytest
 from scipy.ndimage import gaussian_filter
 
-from vidmem._calibrate.threshold_choice import choose_thresholds
-from vidmem._calibrate.thresholds import choose_in_force
+from vidmem._audit.calibrate.threshold_choice import choose_thresholds
+from vidmem._audit.calibrate.thresholds import choose_in_force
 from vidmem._metrics import cofs
 from vidmem._metrics.cofs import CEILING, raised_threshold
-from vidmem._metrics.flow_measures import FlowFeatures
-from vidmem._metrics.motion import ofs_k
 from vidmem._metrics.motion_comparison import verdict_filter
-from vidmem._metrics.natural_motion import natural_windows
+from vidmem._video_paper.method.flow_measures import FlowFeatures
+from vidmem._video_paper.method.motion import ofs_k
+from vidmem._video_paper.method.natural_motion import natural_windows
 
 
 def moving(stream, pairs, lasting=1.0):

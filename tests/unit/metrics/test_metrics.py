@@ -11,12 +11,12 @@ from vidmem._base.cache import Cache, Entry, using
 from vidmem._base.statistics import IntervalRule, auc_interval, share_interval
 from vidmem._config.completion import complete_config
 from vidmem._config.schema import load_schema
-from vidmem._metrics.content import FrameMatch, gsscd, gsscd_of_pairs
 from vidmem._metrics.flow_encoder import FlowEncoder, encoder_key
-from vidmem._metrics.motion import best_window, ofs_k
 from vidmem._metrics.motion_comparison import variants_of
 from vidmem._metrics.motion_rule import MotionRule
 from vidmem._metrics.registry import METRICS, Metric, metric_names, metric_of, metrics_of, register_metric, searched_metrics
+from vidmem._video_paper.method.content import FrameMatch, gsscd, gsscd_of_pairs
+from vidmem._video_paper.method.motion import best_window, ofs_k
 from vidmem._workflow.registries import registered_names
 from vidmem.errors import VidmemError
 

@@ -4,8 +4,8 @@ import numpy as np
 import pytest
 
 from part_pictures import textured
+from vidmem._audit.extract import descriptors, writers
 from vidmem._base.store import load_array, load_table
-from vidmem._extract import descriptors, writers
 from vidmem._video.regions import FRAME, Box, RegionPlan, box_of, cut_region, overlap_of, region_boxes
 from vidmem.errors import VidmemError
 

@@ -4,13 +4,13 @@ import numpy as np
 import pytest
 
 from trainer_folders import fill, folder_source, view
+from vidmem._audit.pipeline.files import extract_shard
+from vidmem._audit.pipeline.listed_videos import training_videos
+from vidmem._audit.pipeline.records import Settings
 from vidmem._base.store import CheckedArray, save_array
 from vidmem._datasets.clip_frames import Frames
 from vidmem._datasets.listing import list_source
 from vidmem._datasets.reading import read_clips
-from vidmem._pipeline.files import extract_shard
-from vidmem._pipeline.listed_videos import training_videos
-from vidmem._pipeline.records import Settings
 
 CORPUS = {"frames": 1, "size": [256, 256], "min_information": 0}
 

@@ -17,6 +17,14 @@ from typing import Any
 import cv2
 from tqdm import tqdm
 
+from .._audit import steps
+from .._audit.calibrate.thresholds import choose_in_force
+from .._audit.pipeline.folder import RunFolder
+from .._audit.pipeline.listed_videos import sample_videos, training_videos
+from .._audit.pipeline.settings import settings_of
+from .._audit.report.coverage import unread_rows
+from .._audit.report.match_rows import matches_table
+from .._audit.report.statement import save_verdict
 from .._base.cache import chosen_cache, using
 from .._base.levels import keys_of_side
 from .._base.logs import BAR
@@ -24,7 +32,6 @@ from .._base.machine.devices import Device, torch_device
 from .._base.machine.faults import naming_machine_faults
 from .._base.machine.gpu_driver import visible_gpus
 from .._base.store import save_csv, save_table
-from .._calibrate.thresholds import choose_in_force
 from .._config.audit import Audit
 from .._config.completion import over_preset
 from .._config.coverage import why_not_whole
@@ -39,13 +46,6 @@ from .._datasets.samples.listing import list_made
 from .._datasets.samples.skipped_stages import not_done_for_files
 from .._datasets.source_names import AUTO, CHOICES
 from .._metrics.registry import RECOMMENDED_MOTION, metrics_of
-from .._pipeline import steps
-from .._pipeline.folder import RunFolder
-from .._pipeline.listed_videos import sample_videos, training_videos
-from .._pipeline.settings import settings_of
-from .._report.coverage import unread_rows
-from .._report.match_rows import matches_table
-from .._report.statement import save_verdict
 from .._weights.fetch import user_weights
 from .._workflow.setup.first_pass import with_chosen_first_pass
 from .._workflow.setup.folder_audit import audit_of, checked_labels, completed_config, footage_of

@@ -12,19 +12,19 @@ from typing import Any
 
 import pandas as pd
 
+from .._audit.keeping.tables import TRAINING
+from .._audit.pipeline.files import extract_shard, stated_footage
+from .._audit.pipeline.records import Corpus
+from .._audit.search.references import ReferenceShards
 from .._base.levels import keys_of_side
 from .._base.shards import LISTED
 from .._base.store import load_csv
 from .._config.audit import Audit
 from .._datasets.source_names import AUTO
-from .._duplicates.answer import TRAINING
-from .._duplicates.kept_files import FILES
-from .._pipeline.duplicate_files import save_duplicates
-from .._pipeline.duplicates import pairs_of_part
-from .._pipeline.files import extract_shard, stated_footage
-from .._pipeline.records import Corpus
-from .._pipeline.split_files import SPLIT_FILES, save_split, split_folder
-from .._search.references import ReferenceShards
+from .._tools.duplicates.files import save_duplicates
+from .._tools.duplicates.kept_files import FILES
+from .._tools.duplicates.search import pairs_of_part
+from .._tools.split.files import SPLIT_FILES, save_split, split_folder
 from .._workflow.setup.duplicate_settings import settings_of_sides
 from .._workflow.setup.first_pass import with_chosen_first_pass
 from .._workflow.setup.folder_audit import completed_config

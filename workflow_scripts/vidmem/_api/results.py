@@ -15,14 +15,14 @@ import cv2
 import numpy as np
 import pandas as pd
 
+from .._audit.report.checkpoints import checkpoints_table
+from .._audit.report.match_rows import COLUMNS, NUMBERS, TEXTS
+from .._audit.report.outcome import overall_answer
+from .._audit.report.phrases import match_sentence
+from .._audit.report.verdict_file import read_verdict
+from .._audit.verify.grades import SCENE
 from .._base.store import CheckedArray, load_csv, load_tables
 from .._datasets.recording import Recording
-from .._report.checkpoints import checkpoints_table
-from .._report.match_rows import COLUMNS, NUMBERS, TEXTS
-from .._report.outcome import overall_answer
-from .._report.phrases import match_sentence
-from .._report.verdict_file import read_verdict
-from .._verify.grades import SCENE
 from .._video.stored_frames import at_set_size
 from .._weights.pinned import weights_in
 from .._workflow.followed_files import WORKING_FOLDER

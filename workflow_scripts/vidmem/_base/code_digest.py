@@ -35,7 +35,7 @@ def digest_script(scripts: Path, name: str, *modules: str) -> str:
     Args:
         scripts: folder of the scripts; see library_of.
         name: name of the script, without .py.
-        modules: modules that it imports by their names, such as '_report/exhibits/corpus'.
+        modules: modules that it imports by their names, such as '_audit/report/exhibits/corpus'.
 
     Returns:
         The first twelve hexadecimal digits of a SHA-256.
@@ -63,7 +63,7 @@ def digest_modules(library: Path, modules: Iterable[str]) -> str:
 
     Args:
         library: folder of the package.
-        modules: names such as '_metrics/content'.
+        modules: names such as '_video_paper/method/content'.
 
     Returns:
         The first twelve hexadecimal digits of the SHA-256 of their sources.
@@ -93,7 +93,7 @@ def digest_packages(*packages: str) -> str:
 
 
 def script_modules(scripts: Path, name: str) -> list[str]:
-    """Library modules that a script imports, directly or not: sorted names such as '_metrics/content'."""
+    """Library modules that a script imports, directly or not: sorted names such as '_video_paper/method/content'."""
     library, text = library_of(scripts), (scripts / f"{name}.py").read_text(encoding="utf-8")
     named = [_named(library, base.replace(".", "/"), listed) for base, listed in ABSOLUTE.findall(text)]
     return imported_modules(library, itertools.chain(*named))

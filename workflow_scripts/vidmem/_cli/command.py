@@ -28,7 +28,7 @@ from .._base.machine.faults import MachineError
 from .._base.machine.system import WINDOWS, as_typed, relative
 from .._config.first_look import BRIEF, TOLD_LOADING, VERBOSE, is_of_folders
 from .._config.strict_yaml import read_strictly
-from .._follow.stopping import Stop
+from .._tools.follow.stopping import Stop
 from .._workflow.outdated_verdict import OUTDATED
 from .._workflow.setup.folder_options import OF_MODEL, READING
 from .._workflow.snakemake_internals.patches.brief_output import BRIEF_SNAKEMAKE
@@ -125,8 +125,8 @@ def _follow(given: Namespace) -> int:
     stop = Stop()
     with stop.listening():
         gc.disable()  # the imported modules hold no garbage, and every update would search them for it
-        from .._follow.failing import stops_training
-        from .._follow.loop import Follower
+        from .._tools.follow.failing import stops_training
+        from .._tools.follow.loop import Follower
 
         gc.freeze()
         gc.enable()
@@ -166,7 +166,7 @@ def _has_failed(given: Namespace, root: Path) -> bool:
 
 def _is_inconclusive(models: Iterable[Mapping[str, Any]]) -> bool:
     """Whether some model is neither cleared nor memorized by content. --fail-on-memorized covers the latter."""
-    from .._report.outcome import overall_answer
+    from .._audit.report.outcome import overall_answer
 
     return any(model["content"]["answer"] != "replays" and overall_answer([model]) != "no evidence" for model in models)
 

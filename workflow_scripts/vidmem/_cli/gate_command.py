@@ -61,10 +61,10 @@ def compare_results(given: Namespace, new: str) -> int:
     Raises:
         VidmemError: an option that only an audit can follow, or verdicts that cannot be compared.
     """
-    from .._report.gate.comparable import with_other_samples
-    from .._report.gate.rows import gate_text
-    from .._report.gate.table import gate_table
-    from .._report.verdict_file import read_verdict
+    from .._audit.report.verdict_file import read_verdict
+    from .._tools.gate.comparable import with_other_samples
+    from .._tools.gate.rows import gate_text
+    from .._tools.gate.table import gate_table
 
     others = [word for word in (*given.configurations, *_without_cores(given.rest), *given.targets) if word != new]
     options = ("labels", "weights", "content_threshold", "motion_threshold")

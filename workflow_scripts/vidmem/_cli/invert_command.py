@@ -11,14 +11,14 @@ from dataclasses import asdict
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from .._api.inversion.options import Options
 from .._base.machine.installed import require
+from .._invmm.call.options import Options
 from .._models.named_function import split_name
 from .._workflow.setup.folder_options import COUNT, OF_MODEL, PROMPTING, READING, SETTINGS
 from ..errors import VidmemError
 
 if TYPE_CHECKING:
-    from .._api.inversion.call import Prepared
+    from .._invmm.call.call import Prepared
 
 OWN_HELP = {
     "steps": "denoising steps of a sample; default: the pipeline's, up to 20",
@@ -64,9 +64,9 @@ def run_invert_command(given: argparse.Namespace) -> int:
     require("vidmem invert")
     if given.device != "cpu" and not given.estimate and not split_name(given.model):  # a function may use several GPUs
         claim_gpu()
-    from .._api.inversion.call import prepare, run, with_stored_dtype
-    from .._api.inversion.result import save_result
     from .._base.machine.faults import naming_machine_faults
+    from .._invmm.call.call import prepare, run, with_stored_dtype
+    from .._invmm.call.result import save_result
     from .._workflow.setup.folder_audit import name_of
 
     _quiet_libraries()

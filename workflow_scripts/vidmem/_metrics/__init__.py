@@ -1,4 +1,4 @@
-"""How similar two clips are, by content (GSSCD) and by motion (OFS-k, COFS).
+"""The metrics that an audit may use: those of the video paper (_video_paper/method), and our own, such as COFS.
 
-Start with `gsscd` in content.py. Each metric has a record in the registry, which all other packages read.
+Start with registry.py. Each metric has a record there, which all other packages read.
 """

@@ -20,8 +20,8 @@ from .._base.identity import hash_text, video_of
 from .._base.seeding import seed_of
 from .._base.store import load_table, save_table
 from .._config.completion import BACKGROUND_GRID
+from .._video_paper.method.motion import EPSILON, check_flows, pool_flows
 from ..errors import VidmemError
-from .motion import EPSILON, check_flows, pool_flows
 
 GRID = BACKGROUND_GRID
 """Side of the grid on which motion is compared without the background, in cells."""

@@ -20,10 +20,10 @@ import scipy
 from numpy.lib.stride_tricks import as_strided
 from threadpoolctl import ThreadpoolController
 
+from .._video_paper.method.flow_measures import affine_fields
+from .._video_paper.method.motion import check_flows
 from .background import GRID, on_grid
 from .flow_encoder import Alignment, FlowEncoder, SegmentAligner
-from .flow_measures import affine_fields
-from .motion import check_flows
 from .motion_rule import MotionRule
 from .record import Metric
 

@@ -8,8 +8,8 @@ from typing import Any, NamedTuple
 
 import numpy as np
 
+from .._video_paper.method.content import UNIT_TOLERANCE
 from ..errors import VidmemError
-from .content import UNIT_TOLERANCE
 from .pixel_distances import Neighbours, as_samples, find_neighbours
 from .pixel_scales import ScaleProbe, find_mismatch
 

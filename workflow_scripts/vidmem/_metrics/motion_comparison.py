@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pandas as pd
 
+from .._video_paper.method.natural_motion import NaturalMotionFilter
 from .background import Background, load_background
 from .motion_rule import MotionRule
-from .natural_motion import NaturalMotionFilter
 from .registry import OFS, Metric, metric_of, searched_metrics
 
 

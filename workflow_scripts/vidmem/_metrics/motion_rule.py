@@ -7,11 +7,11 @@ from dataclasses import dataclass, field
 
 import numpy as np
 
+from .._video_paper.method.motion import ALL_PIXELS, COSINES, PAIRINGS, VIEWS, normalise_flows, window_scores
+from .._video_paper.method.natural_motion import NaturalMotionFilter
 from ..errors import VidmemError
 from .background import whitened_fields
 from .flow_encoder import FlowEncoder, SegmentAligner
-from .motion import ALL_PIXELS, COSINES, PAIRINGS, VIEWS, normalise_flows, window_scores
-from .natural_motion import NaturalMotionFilter
 
 MAX_REPEATS = 7
 """Repeats of each frame when 1 fps is read at the default of 8. A frame that stays longer is a pause."""

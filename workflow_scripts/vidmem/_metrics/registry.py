@@ -9,9 +9,9 @@ from collections.abc import Sequence
 
 from .._base.plugins import METRIC_GROUP
 from .._base.registry import Registry
+from .._video_paper.method.content import best_aligned, gsscd, gsscd_of_pairs, gsscd_stacked, vsscd_match, vsscd_stacked
 from ..errors import VidmemError
 from .cofs import COFS
-from .content import best_aligned, gsscd, gsscd_of_pairs, gsscd_stacked, vsscd_match, vsscd_stacked
 from .motion_rule import MotionRule, ofs_by_rule
 from .record import KINDS, REGIONS, Metric
 from .record import OWN as OWN

@@ -1,6 +1,6 @@
 """Arithmetic and memory of one pass of a denoiser, from its configuration. Standard library only, as the estimate calls it.
 
-The formulas for transformers count matrix products as Kaplan et al. do (2001.08361). tests/integration/models/inversion/
+The formulas for transformers count matrix products as Kaplan et al. do (2001.08361). tests/integration/invmm/
 test_network_cost.py compares them with what PyTorch counts for Wan 2.1 at 1.3 and 14 billion parameters. U-Nets differ more
 among each other, so their numbers only give the order of magnitude.
 """

@@ -43,11 +43,11 @@ _OF_FOLDERS = (
     "cv2",
     "filelock",
     "threadpoolctl",
-    "vidmem._pipeline.files",
-    "vidmem._pipeline.calibrate",
+    "vidmem._audit.pipeline.files",
+    "vidmem._audit.pipeline.calibrate",
 )
 """What a run without a model loads. Few of its jobs need any of the others, and the answer on content needs none."""
-EXHIBITS = "vidmem._report.exhibits.run"
+EXHIBITS = "vidmem._audit.report.exhibits.run"
 """Module of this library behind most short scripts. It takes as long as theirs to load, for it looks for fonts."""
 NETWORKS = (
     "torch", "diffusers.guiders", "diffusers.models.unets.unet_3d_condition", "diffusers.pipelines.ddpm.pipeline_ddpm",

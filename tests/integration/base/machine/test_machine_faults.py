@@ -129,12 +129,13 @@ RECORD_NOTHING = {
     "_datasets/items/guesses.py",
     "_datasets/kept_listing.py",
     "_datasets/listing_files.py",
-    "_duplicates/split/folder.py",
-    "_extract/plain_pictures.py",
+    "_tools/split/folder.py",
+    "_audit/extract/plain_pictures.py",
 }
 """Modules whose handlers guard files of our own, and give no file a status."""
-STEPS = "_video _datasets _metrics _align _extract _search _verify _calibrate _decide _duplicates _pipeline".split()
-READ_FOOTAGE = [*(f"{package}/**/*.py" for package in STEPS), "_base/folder_walk.py", "_report/*.py", "_report/gate/*.py"]
+STEPS = [f"_audit/{name}" for name in "align extract search verify calibrate decide footage keeping pipeline".split()]
+STEPS += ["_video", "_datasets", "_metrics", "_video_paper/method", "_tools/duplicates", "_tools/split", "_tools/gate"]
+READ_FOOTAGE = [*(f"{package}/**/*.py" for package in STEPS), "_base/folder_walk.py", "_audit/report/*.py"]
 
 
 def test_whatever_catches_errors_of_footage_asks_about_the_machine(root):

@@ -11,7 +11,7 @@ from vidmem._compat.older_audits import with_other_reading
 from vidmem._datasets import kept_listing
 from vidmem._datasets.folders.episode_lists import episode_files, save_episode_lists
 from vidmem._datasets.source_names import AUTO, File, named_sources
-from vidmem._pipeline.split_files import sides_of_whole_files
+from vidmem._tools.split.files import sides_of_whole_files
 from vidmem.errors import VidmemError
 
 SPANS = [(0, 9), (9, 14), (14, 27)]

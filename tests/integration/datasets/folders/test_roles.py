@@ -10,14 +10,14 @@ import pytest
 
 from long_videos import write
 from trainer_folders import animated, fill, footage, listed, pan, view
+from vidmem._audit.report.left_out import left_out_of_samples
+from vidmem._audit.report.notes import left_out_notes
 from vidmem._datasets.folders import previews
 from vidmem._datasets.folders.contents import glimpses
 from vidmem._datasets.listing import list_source
 from vidmem._datasets.roles import vocabulary
 from vidmem._datasets.roles.reasons import Role, reason_of
 from vidmem._datasets.samples.listing import list_made
-from vidmem._report.left_out import left_out_of_samples
-from vidmem._report.notes import left_out_notes
 from vidmem._workflow.setup.given_paths import is_list
 
 SIDES = "|".join(vocabulary.WORDS.values()).split("|")

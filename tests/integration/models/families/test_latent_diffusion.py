@@ -18,10 +18,10 @@ from official_layouts import (
 )
 from official_networks import convolved_image, decoded, encoded, mapped, normalised, sinusoids
 from own_checkpoints import LATENT_DIFFUSION_NETWORK
+from vidmem._invmm.method.adapters import InvertibleModel
 from vidmem._models.conversion import convert_checkpoint
 from vidmem._models.families.latent_diffusion import UNET, latent_diffusion_from_official, official_scheduler
 from vidmem._models.generation.adapter import GenerationSpec, PipelineAdapter, Request
-from vidmem._models.inversion.adapters import InvertibleModel
 from vidmem._models.loading import load_pipeline
 from vidmem.errors import VidmemError
 

@@ -10,7 +10,7 @@ from conditioned_models import camera
 from long_videos import seconds
 from refusals import refused
 from sampling import samples_of
-from vidmem._calibrate.controls import reencode
+from vidmem._audit.calibrate.controls import reencode
 from vidmem._metrics.continuation import beyond_input, small
 from vidmem._models.generation.adapter import PipelineAdapter, Request
 from vidmem._models.generation_spec import GenerationSpec

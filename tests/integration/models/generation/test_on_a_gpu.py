@@ -12,12 +12,12 @@ from PIL import Image
 import checkpoints
 from refusals import refused
 from sampling import samples_of
-from vidmem._detection.watch import Watch
 from vidmem._models.denoising.called_model import CalledModel
 from vidmem._models.generation.adapter import PipelineAdapter, Request
 from vidmem._models.generation.trial import trial_text, tried
 from vidmem._models.generation_spec import GenerationSpec
-from vidmem._models.inversion.orientation import upright_evidence
+from vidmem._tools.collection.orientation import upright_evidence
+from vidmem._tools.watch import Watch
 from vidmem._workflow.sizing import gpus as gpus_module
 from vidmem._workflow.snakemake_internals.patches.slurm_gpu_models import with_hyphens
 

@@ -7,10 +7,10 @@ import pytest
 
 from first_steps import REQUESTS
 from vidmem._base.identity import hash_text
-from vidmem._detection.by_steps import passes_until
 from vidmem._models.generation import step_clock
 from vidmem._models.generation.adapter import GenerationSpec, PipelineAdapter
 from vidmem._models.generation.shard import generate_resumable, part_file
+from vidmem._video_paper.detection.by_steps import passes_until
 
 
 @pytest.fixture

@@ -13,8 +13,8 @@ import torch
 from PIL import Image
 
 import vidmem
-from vidmem._models.inversion.adapters import InvertibleModel
-from vidmem._models.inversion.pipeline_sampler import pipeline_samples
+from vidmem._invmm.method.adapters import InvertibleModel
+from vidmem._invmm.method.pipeline_sampler import pipeline_samples
 
 pytestmark = pytest.mark.slow
 PACKAGES = (
@@ -31,7 +31,7 @@ def imported(tmp_path_factory):
     subprocess.run([sys.executable, "-m", "pip", "install", "-q", "--no-deps", "--target", folder, *PACKAGES], check=True)
 
     def load(name):
-        importlib.import_module("vidmem._api.inversion.call")  # transformers must not see the stand-in
+        importlib.import_module("vidmem._invmm.call.call")  # transformers must not see the stand-in
         with pytest.MonkeyPatch.context() as patch:
             patch.syspath_prepend(folder)
             patch.setitem(sys.modules, "torchvision", mock.Mock())

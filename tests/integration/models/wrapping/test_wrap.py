@@ -9,10 +9,10 @@ import vidmem
 from digits import ALPHAS, BETAS, Recaller, digit, frames_of, per_sample, pixels_of
 from inverted_cases import describe
 from refusals import refused
-from vidmem._api.inversion import call
-from vidmem._models.inversion.adapters import InvertibleModel
-from vidmem._models.inversion.engine import Target
-from vidmem._models.inversion.membership import membership_scores
+from vidmem._invmm.call import call
+from vidmem._invmm.method.adapters import InvertibleModel
+from vidmem._invmm.method.engine import Target
+from vidmem._invmm.method.membership import membership_scores
 
 THREE, SHAPE = pixels_of(digit("3")), (1, 28, 28)
 QUICK = {"plan": {"steps": 2, "batch": 2, "samples": 2, "sampler_steps": 4}, "progress": False}
@@ -188,6 +188,6 @@ def test_a_grey_network_has_the_scores_of_its_pipeline(preset):
 
 
 def test_a_wrapped_network_runs_on_a_gpu(cuda_with_generators, monkeypatch):
-    monkeypatch.setattr("vidmem._models.inversion.gradients._free_bytes", lambda device: 2**32)
+    monkeypatch.setattr("vidmem._invmm.method.gradients._free_bytes", lambda device: 2**32)
     model = vidmem.wrap(Recaller(THREE).cuda(), SHAPE, betas=BETAS)
     assert vidmem.invert({"three": digit("3")}, model, {"seven": digit("7")}, **QUICK).scores["score"].tolist() == [0, np.inf]

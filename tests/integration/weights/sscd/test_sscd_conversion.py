@@ -14,7 +14,7 @@ import torch
 
 from refusals import refused
 from sscd_layout import Sscd, describe, save_torchscript
-from vidmem._extract.descriptors import PRESETS, describer, resized
+from vidmem._audit.extract.descriptors import PRESETS, describer, resized
 from vidmem._weights.sscd.check import check_network
 from vidmem._weights.sscd.converted_file import conversion_hash, noted_hash, with_source
 from vidmem._weights.sscd.network import build_network

@@ -7,8 +7,8 @@ import pytest
 from estimate_cases import changed
 from vidmem._base.statistics import negatives_needed
 from vidmem._config.completion import complete_config
+from vidmem._invmm.planning.needs import inversion_needs
 from vidmem._workflow.preflight.amount_needs import amount_needs
-from vidmem._workflow.preflight.inversion_needs import inversion_needs
 from vidmem._workflow.preflight.model_needs import setting_needs, weight_needs
 from vidmem.errors import VidmemError
 

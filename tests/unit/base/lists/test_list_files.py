@@ -53,11 +53,16 @@ def test_a_digest_follows_imports(tmp_path):
 
 
 def test_the_library_names_its_own_imports(root):
-    found = imported_modules(root / "workflow_scripts/vidmem", ["_search/scores"])
-    assert {"_metrics/content", "errors", "_extract/clip_features", "_metrics/motion", "_search/scores", "_base/store"} <= set(
-        found
-    )
-    assert "_report/exhibits/figures" not in found
+    found = imported_modules(root / "workflow_scripts/vidmem", ["_audit/search/scores"])
+    assert {
+        "_video_paper/method/content",
+        "errors",
+        "_audit/extract/clip_features",
+        "_video_paper/method/motion",
+        "_audit/search/scores",
+        "_base/store",
+    } <= set(found)
+    assert "_audit/report/exhibits/figures" not in found
 
 
 GROUPED = "Video,,Training\npath,caption,copies\na.mp4,a cat,5\n"

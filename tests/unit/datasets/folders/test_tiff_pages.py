@@ -15,13 +15,13 @@ from PIL import Image
 
 from packed_footage import read, source_of
 from trainer_folders import animated, encoded, fill, footage, listed, pan, read_all, view
+from vidmem._audit.report.coverage import unread_rows
 from vidmem._datasets.folders.contents import glimpses
 from vidmem._datasets.items.item import UNREAD
 from vidmem._datasets.listing import list_source
 from vidmem._datasets.samples.listing import list_made
 from vidmem._datasets.source_names import File, named_sources
 from vidmem._datasets.whole_file import file_items
-from vidmem._report.coverage import unread_rows
 from vidmem._video.decode import read_image
 from vidmem._video.images import scaled
 from vidmem._video.tiff_directories import Tiff

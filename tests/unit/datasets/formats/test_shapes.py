@@ -3,11 +3,11 @@
 import numpy as np
 import pytest
 
+from vidmem._audit.extract.flow import clip_flows, load_estimator
 from vidmem._datasets.formats.shapes import RADIUS, SIDE, SPEED, draw_shapes, shape_centres
 from vidmem._datasets.items.item import Item, Place
 from vidmem._datasets.reading import Wanted, read_items
 from vidmem._datasets.recording import Recording
-from vidmem._extract.flow import clip_flows, load_estimator
 
 WANTED = Wanted(8, (SIDE, SIDE), 15.0, "crop")
 

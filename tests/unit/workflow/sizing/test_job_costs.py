@@ -5,9 +5,9 @@ from types import SimpleNamespace
 import pytest
 
 from sized_audits import films, paper_audit, sized
-from vidmem._extract.descriptors import DIMENSION
+from vidmem._audit.extract.descriptors import DIMENSION
+from vidmem._audit.pipeline.curation.pooling import PROPOSALS
 from vidmem._metrics.registry import searched_metrics
-from vidmem._pipeline.curation.pooling import PROPOSALS
 from vidmem._video.keyframes import EVERY_S, FEWEST
 from vidmem._workflow.preflight.job_needs import Site, job_needs
 from vidmem._workflow.sizing import quantities

@@ -1,13 +1,13 @@
-"""What programs for releases up to 0.3.0 import from _decide.answers: their reading of one rate against its baseline."""
+"""What programs for releases up to 0.3.0 import from _audit.decide.answers: their reading of one rate against its baseline."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from ..._audit.decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, AnswerRule, Floor, is_clear
 from ..._base.statistics import Interval
 from ..._base.text import percent
-from ..._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, AnswerRule, Floor, is_clear
 
 
 @dataclass(frozen=True)

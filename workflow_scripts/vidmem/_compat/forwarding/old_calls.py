@@ -80,8 +80,8 @@ def _in_order(today: Callable[..., Any], then: Signature, *args: Any, **named: A
 
 def motion_rule(k: int = 3, cosine: str = "pixel", pairing: str = "max", filter: Any = None, **_: Any) -> Any:
     """Today's rule for the keys of a section `motion`. The filter may be a NaturalMotionFilter."""
-    from ..._metrics import natural_motion
     from ..._metrics.motion_rule import MotionRule
+    from ..._video_paper.method import natural_motion
 
     if not isinstance(filter, natural_motion.NaturalMotionFilter):
         filter = CALLS["motion.NaturalMotionFilter"](natural_motion, **filter or {})
@@ -98,7 +98,7 @@ def comparison(**motion: Any) -> Any:
 
 def verdict_rule(section: Mapping[str, Any]) -> Any:
     """Today's rule of a verdict for a section `content` or `motion` of the configuration."""
-    from ..._search.scores import VerdictRule
+    from ..._audit.search.scores import VerdictRule
 
     return VerdictRule(section.get("metric", "ofs_k"), section.get("samples", "any"))
 

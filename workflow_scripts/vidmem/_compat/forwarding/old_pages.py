@@ -10,16 +10,16 @@ from typing import Any
 
 import pandas as pd
 
+from ..._audit.decide.dismissed import Dismissed, is_dismissed
+from ..._audit.report.exhibits.best_matches import Match, playing_frames, shown_frames
+from ..._audit.report.exhibits.playable_clips import flickers, write_mp4
+from ..._audit.report.exhibits.run import Run
+from ..._audit.report.pages.rendering import HEIGHT
 from ..._base.logs import progress
 from ..._datasets.clip_frames import Frames
 from ..._datasets.whole_file import file_items, read_file
-from ..._decide.dismissed import Dismissed, is_dismissed
 from ..._metrics.registry import KINDS
-from ..._report.exhibits.best_matches import Match, playing_frames, shown_frames
-from ..._report.exhibits.playable_clips import flickers, write_mp4
-from ..._report.exhibits.run import Run
-from ..._report.pages.found_clips import rows_to_show
-from ..._report.pages.rendering import HEIGHT
+from ..._tools.find.found_clips import rows_to_show
 
 
 def playing_pair(match: Match, frames: Frames, corpus: str, length: int) -> tuple[bytes, dict[str, Any]]:

@@ -20,9 +20,9 @@ from typing import NamedTuple
 
 import numpy as np
 
+from ..._audit.extract.descriptors import normalise
 from ..._base.seeding import random_stream
 from ..._base.store import ArrayWriter, save_json
-from ..._extract.descriptors import normalise
 from ...errors import VidmemError
 
 FILE = Path(__file__).with_name("spectrum.json")

@@ -1,4 +1,4 @@
-"""What programs for releases up to 0.3.0 import from _report.verdict. They hand over scores, and get today's answer."""
+"""What programs for releases up to 0.3.0 import from _audit.report.verdict. They hand over scores, and get today's answer."""
 
 from __future__ import annotations
 
@@ -8,23 +8,23 @@ from typing import Any, NamedTuple
 
 import pandas as pd
 
+from ..._audit.calibrate.thresholds import Threshold
+from ..._audit.decide.baseline import unseen_clips
+from ..._audit.decide.dismissed import Dismissed, dismissed_rows
+from ..._audit.decide.results import Results
+from ..._audit.decide.table import LEAK, findings_from, pairs_of_scores
+from ..._audit.pipeline.decide import with_given_frames
+from ..._audit.report.calibrated_thresholds import Calibrated, calibrated_thresholds
+from ..._audit.report.corpus_counts import CorpusCounts
+from ..._audit.report.digests import CorpusDigests
+from ..._audit.report.model_verdict import ModelResults, model_verdict, rows_of_table2
+from ..._audit.report.rate_tables import shares
+from ..._audit.report.verdict import shared_key, with_provenance
+from ..._audit.verify.grades import HELD_OUT
 from ..._base.clip_shards import ClipShards
 from ..._base.store import stacked
-from ..._calibrate.thresholds import Threshold
 from ..._config.audit import CALIBRATED
-from ..._decide.baseline import unseen_clips
-from ..._decide.dismissed import Dismissed, dismissed_rows
-from ..._decide.results import Results
-from ..._decide.table import LEAK, findings_from, pairs_of_scores
 from ..._metrics.registry import KINDS, REGIONS
-from ..._pipeline.decide import with_given_frames
-from ..._report.calibrated_thresholds import Calibrated, calibrated_thresholds
-from ..._report.corpus_counts import CorpusCounts
-from ..._report.digests import CorpusDigests
-from ..._report.model_verdict import ModelResults, model_verdict, rows_of_table2
-from ..._report.rate_tables import shares
-from ..._report.verdict import shared_key, with_provenance
-from ..._verify.grades import HELD_OUT
 
 
 class Chance(NamedTuple):

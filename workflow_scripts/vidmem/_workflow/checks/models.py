@@ -73,7 +73,7 @@ def unfit_models(run: Run) -> Errors:
     names = {name for job in run.plan.due() for name in models_of(config, job)}
     if not names:
         return {}
-    from ..preflight.inversion_needs import inversion_needs
+    from ..._invmm.planning.needs import inversion_needs
     from ..preflight.model_needs import model_needs, setting_needs
 
     models = {name: with_commits(audit.model(name), f"{audit.root}/models/{name}.json") for name in sorted(names)}

@@ -20,7 +20,7 @@ def check_index(search: Config) -> None:
     """Stop if FAISS does not know the configured index or its parameters. Without FAISS here, a job finds out."""
     if (search["index"], search["parameters"]) == ("Flat", "") or not importlib.util.find_spec("faiss"):
         return
-    from ..._search.faiss_index import check_factory
+    from ..._audit.search.faiss_index import check_factory
 
     with refusing(BAD_CONFIGURATION):
         check_factory(512, search["index"], search["parameters"])
@@ -76,7 +76,7 @@ def check_targets(run: Run) -> None:
             targets = "inversion" if run.config["inversions"] else "duplicates or split"
             raise VidmemError("a model to audit", "none", "config key models", f"without one, ask for {targets}")
         if "split" in due:
-            from ..._pipeline.split_files import split_folder
+            from ..._tools.split.files import split_folder
 
             split_folder(run.config)
 

@@ -11,11 +11,11 @@ from ..._base.machine.gpu_driver import visible_gpus
 from ..._config.audit import MODEL_RULES
 from ..._config.first_pass import stored_estimator, stored_preset
 from ..._config.schema import Config
+from ..._invmm.planning.cost import InversionCost, configured_costs
 from ..sizing.costs import CostModel, Term
 from ..sizing.table import costs_of
 from .downloads import download_rows
 from .dry_run import own_name
-from .inversion_cost import InversionCost, configured_costs
 from .model_rates import model_rate
 from .quantities import number
 from .rates import OWN_RUN, Rate, find_rate, job_seconds_of, known_rate, machine_factor, rates_by_class

@@ -8,6 +8,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from ..._config.schema import Config
+from ..._invmm.planning.cost import PASS_S, InversionCost
 from ..._models.network_cost import UNET_OPERATIONS
 from ..._models.saved_files import find_model, hub_cache, parameter_counts
 from ...errors import VidmemError
@@ -16,7 +17,6 @@ from ..loading.denoiser_time import denoiser_cost
 from ..loading.machines import CORE_SPEED
 from ..sizing.costs import LARGEST_PIXEL_MODEL, CostModel
 from ..sizing.published_sizes import PUBLISHED
-from .inversion_cost import PASS_S, InversionCost
 from .rates import Rate, evaluation_rate
 from .rule_work import Work
 from .workload import frames_made

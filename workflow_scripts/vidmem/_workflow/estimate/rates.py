@@ -185,7 +185,7 @@ def _mitigated(path: Path, model: Config) -> float:
 
 def _inverted(path: Path, inversion: Config) -> float:
     """Number of network evaluations that inversions took, including backward passes."""
-    from ..._models.inversion.plans import configured_plan
+    from ..._invmm.method.plans import configured_plan
 
     plan = configured_plan(inversion)
     table = pd.read_parquet(path, columns=["steps", "network_calls"])
@@ -316,7 +316,7 @@ def _probe_s() -> float:
     """CPU seconds that one thread takes for the optical flow of a fixed pair of frames; the median of five."""
     import cv2
 
-    from ..._extract.flow import load_estimator
+    from ..._audit.extract.flow import load_estimator
 
     frame = cv2.resize(np.random.default_rng(0).integers(0, 256, (64, 64, 3), np.uint8), (256, 256))
     estimate, threads = load_estimator("dis"), cv2.getNumThreads()

@@ -6,8 +6,8 @@ import math
 from dataclasses import dataclass
 
 from ..._config.schema import Config
-from ..._models.inversion.groups import count_groups
-from .inversion_cost import inversion_calls
+from ..._invmm.method.groups import count_groups
+from ..._invmm.planning.cost import inversion_calls
 from .spans import Span, total
 from .workload import Workload, comparison_calls, generation_calls, mitigation_calls, probe_calls
 

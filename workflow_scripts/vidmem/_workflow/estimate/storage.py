@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
+from ..._audit.extract.descriptors import DIMENSION
 from ..._base.clip_table import REFERENCE_SPLITS
 from ..._config.completion import BACKGROUND_GRID
 from ..._config.schema import Config
-from ..._extract.descriptors import DIMENSION
 from ..._metrics.registry import metric_of
 from ..._models.generation.detector_records import of_every_step
 from ..sizing.quantities import ID_BYTES, SetSize, indexed_vector_bytes

@@ -13,8 +13,8 @@ from pathlib import Path
 
 import pandas as pd
 
+from ..._audit.calibrate.region_controls import REGION_CONTROLS
 from ..._base.clip_table import REFERENCE_SPLITS
-from ..._calibrate.region_controls import REGION_CONTROLS
 from ..._config.audit import Audit
 from ..._config.coverage import is_whole, searched_corpora
 from ..._config.schema import Config
@@ -317,8 +317,8 @@ def comparison_calls(inversion: Config, targets: Span) -> Span:
 
     The check of a sampler that stands in is left out, because only the loaded model shows whether there is one.
     """
-    from ..._models.inversion.chance import plain_sample_count
-    from ..._models.inversion.plans import HOPS, LEVELS, NOISES, configured_plan
+    from ..._invmm.method.chance import plain_sample_count
+    from ..._invmm.method.plans import HOPS, LEVELS, NOISES, configured_plan
 
     plan = configured_plan(inversion)
     drawn = plain_sample_count(inversion["frames"]) * plan.sampler_steps * (1 if plan.acceptance.scales[0] == 1 else 2)

@@ -10,19 +10,19 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
+from ..._audit.report.empty_audit import nothing_compared
 from ..._base.identity import hash_text
 from ..._base.machine.system import relative
 from ..._compat.formats import current_verdict
 from ..._compat.wrong_models import wrong_samples
 from ..._config.audit import Audit, audited_keys
 from ..._config.first_look import VERBOSE
-from ..._report.empty_audit import nothing_compared
+from ..._invmm.planning.notes import inversion_notes
 from ..outdated_verdict import OUTDATED, put_aside_if_outdated
 from ..run.context import Run
 from ..run.outcome import PAGES, failed_figures
 from ..run.targets import default_paper_files
 from ..run.user_files import existing
-from .inversion_notes import inversion_notes
 
 
 def closing_message(run: Run) -> str:
@@ -38,7 +38,7 @@ def failure_message(run: Run) -> str:
     """What to say when a job has failed: its page, or the files that could not be read, which cause many later errors."""
     if page := _page(run):
         return page
-    from ..._report.clip_counts import unread_so_far
+    from ..._audit.report.clip_counts import unread_so_far
 
     return "\n".join(unread_so_far(Path(run.audit.root)))
 
@@ -107,7 +107,7 @@ def _exhibits_message(run: Run) -> str:
     """What to say after some tables or figures. A verdict that was not looked at may be out of date."""
     lines = _exhibit_folders(run)
     if "paper" in run.invocation.targets:  # no verdict tells of these files
-        from ..._report.clip_counts import unread_so_far
+        from ..._audit.report.clip_counts import unread_so_far
 
         lines = [*unread_so_far(Path(run.audit.root)), *lines]
     older = existing([f"{run.audit.root}/verdict.json", f"{run.audit.root}/report.html"])
@@ -178,7 +178,7 @@ def _stored_verdict(audit: Audit) -> dict[str, Any]:
 
 def _verbose_lines(verdict: Mapping[str, Any]) -> list[str]:
     """The summary with every note. The verdict of an earlier release has only the summary that it stored."""
-    from ..._report.summary import SHOWN, summary_of_audit
+    from ..._audit.report.summary import SHOWN, summary_of_audit
 
     models = list(verdict["models"].values())
     return (

@@ -11,9 +11,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import NamedTuple
 
+from ..._audit.calibrate.labels import listed_labels
+from ..._audit.extract.descriptors import DIMENSION
 from ..._base.clip_table import REFERENCE_SPLITS
 from ..._base.statistics import negatives_needed
-from ..._calibrate.labels import listed_labels
 from ..._config.audit import absent_group_lists
 from ..._config.coverage import is_whole
 from ..._config.schema import Config
@@ -23,9 +24,8 @@ from ..._datasets.layouts import LAYOUTS
 from ..._datasets.listing import LISTED_FILES, find_items
 from ..._datasets.own_layouts import SPLITS
 from ..._datasets.samples.listing import list_made
-from ..._extract.descriptors import DIMENSION
+from ..._invmm.method.groups import Groups
 from ..._metrics.registry import metric_of
-from ..._models.inversion.groups import Groups
 from ..._models.prompts.prompt_lists import load_prompt_list
 from ..._models.signatures import is_unconditional
 from ...errors import VidmemError
@@ -250,7 +250,7 @@ def _index_wants(config: Config, corpus: str) -> Iterator[Want]:
     search, k = config["search"], config["motion"]["k"]
     if search["method"] != "index" or not importlib.util.find_spec("faiss") or not _of_corpus(config["models"], corpus):
         return
-    from ..._search.faiss_index import training_vectors
+    from ..._audit.search.faiss_index import training_vectors
 
     least, most = training_vectors(DIMENSION, search["index"]), search["train"]
     remedy = "a coarser index (docs/reference/methods/search.md), a larger search.train, or search.method: exact"

@@ -8,8 +8,8 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import islice
 from pathlib import Path
 
+from ..._audit.calibrate.labels import label_rows_of
 from ..._base.folder_walk import first_files
-from ..._calibrate.labels import label_rows_of
 from ..._config.schema import Config
 from ..._datasets.formats.published_layouts import root_of
 from ..._datasets.hub_datasets import located

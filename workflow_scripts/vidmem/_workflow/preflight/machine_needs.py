@@ -14,11 +14,11 @@ from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
 from packaging.version import InvalidVersion, Version
 
+from ..._audit.extract.descriptors import PRESETS
 from ..._base.code_digest import imported_packages
 from ..._base.machine.installed import FOR_MODELS, add_package, full_install, install_command, install_for_cuda_12
 from ..._config.model_locations import model_places, named_models
 from ..._config.schema import Config
-from ..._extract.descriptors import PRESETS
 from ..._models.saved_files import find_model, sentencepiece_files
 from ...errors import VidmemError
 from ..estimate.downloads import presets_of

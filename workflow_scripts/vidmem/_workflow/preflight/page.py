@@ -8,11 +8,11 @@ from pathlib import Path
 
 from ..._config.model_locations import named_models
 from ..._config.schema import Config
+from ..._invmm.planning.needs import inversion_needs
 from ..._models.saved_files import with_commits
 from ...errors import FORCED
 from .amount_needs import amount_needs
 from .data_needs import corpus_needs, list_needs, made_needs
-from .inversion_needs import inversion_needs
 from .machine_needs import disk_need, package_needs
 from .model_needs import memory_needs, model_needs, setting_needs, weight_needs
 from .needs import SECTIONS, STATES, Need

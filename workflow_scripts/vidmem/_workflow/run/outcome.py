@@ -6,9 +6,9 @@ import json
 import sys
 from pathlib import Path
 
+from ..._audit.report.empty_audit import nothing_compared
+from ..._audit.report.exhibits.undrawn import is_drawn
 from ..._config.audit import Audit
-from ..._report.empty_audit import nothing_compared
-from ..._report.exhibits.undrawn import is_drawn
 from ..snakemake_internals.directives import refusal
 from .context import Run
 

@@ -185,7 +185,7 @@ def _lasting_edits(given: argparse.Namespace, file: Path, stored: _Keys) -> dict
 
 def checked_labels(path: Path | str) -> str:
     """The path of a file of labels. Raises VidmemError now, and not after the search, if it is none."""
-    from ..._calibrate.labels import label_rows_of
+    from ..._audit.calibrate.labels import label_rows_of
 
     if not os.path.isfile(path):
         raise VidmemError("a file of labels", f"{path}, which does not exist", "labels", "press W on the page to save one")

@@ -59,7 +59,7 @@ def _predicted_work(audit: Audit) -> Iterator[tuple[float, float]]:
         prompts = costs.amounts(f"generated-{name}").clips / audit.model(name)["samples"]
         yield (seconds, prompts) if prompts else (LONGEST_S, MOST_SHARDS)
     for name, inversion in audit.config["inversions"].items():
-        from ..._models.inversion.plans import configured_plan  # it loads NumPy, which most plans do without
+        from ..._invmm.method.plans import configured_plan  # it loads NumPy, which most plans do without
 
         plan = configured_plan(inversion)
         groups = inversion.get("groups")

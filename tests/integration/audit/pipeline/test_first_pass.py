@@ -1,0 +1,144 @@
+"""A first pass gives the matches and the scores of a full search, and reads little."""
+
+import shutil
+import sqlite3
+from contextlib import closing
+from dataclasses import replace
+
+import numpy as np
+import pandas as pd
+import pytest
+
+from long_videos import EDITS, seconds, write
+from vidmem._audit.extract import plain_pictures
+from vidmem._audit.extract.descriptors import PRESETS, describer
+from vidmem._audit.extract.indexing import Describer
+from vidmem._audit.pipeline import cached_motion
+from vidmem._audit.pipeline.extract import extract
+from vidmem._audit.pipeline.files import as_queries
+from vidmem._audit.pipeline.listed_videos import training_videos
+from vidmem._audit.pipeline.records import Corpus, Flow, Queries, Settings
+from vidmem._audit.pipeline.search import search
+from vidmem._audit.search.references import OpenReferences
+from vidmem._base.cache import Cache, using
+from vidmem._datasets import recent_frames
+from vidmem._datasets.items.item import Item, Place
+from vidmem._datasets.reading import Wanted
+from vidmem._datasets.recording import Recording
+from vidmem._metrics.background import fit_background
+from vidmem._metrics.cofs import COFS
+from vidmem._metrics.motion_comparison import MotionComparison
+from vidmem._metrics.motion_rule import MotionRule
+from vidmem._workflow.setup.first_pass import first_pass_by_size
+
+CORPUS = {"frames": 16, "size": [96, 96], "min_information": 0}
+SOURCE = {"fps": 8, "fit": "crop"}
+
+
+def item_of(path):
+    return Item(path.stem, "own", "folder", Place(str(path)))
+
+
+@pytest.fixture(scope="module")
+def videos(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("first-pass")
+    write(folder / "training/one.mp4", seconds("one", 12, 15))
+    write(folder / "training/two.mp4", seconds("two", 0, 2))
+    write(folder / "samples/copy.mp4", EDITS["plain"](seconds("one", 12.75, 14.75)))
+    return folder
+
+
+@pytest.fixture(scope="module")
+def full(weights):
+    return Settings(whole=True, size=(96, 96), describe=Describer("sscd-288", weights / "sscd_int8"))
+
+
+@pytest.fixture(scope="module")
+def small(full, weights):
+    describe = Describer("sscd-128", weights / "sscd_int8")
+    return replace(full, first_pass=True, describe=describe, describe_fully=full.describe, flow=Flow("dis-fast"))
+
+
+def read(folder, settings, out):
+    listed = [(SOURCE, item_of(path)) for path in sorted(folder.iterdir())]
+    return as_queries(extract(training_videos(CORPUS, "own", listed, whole=True), settings), settings, out / "corpus-own", None)
+
+
+def sides(folder, settings, out):
+    training, samples = (read(folder / name, settings, out / name) for name in ("training", "samples"))
+    references = {kind: OpenReferences(features, list(features.spans)) for kind, features in training.features.items()}
+    comparison = MotionComparison(MotionRule(), (COFS,), fit_background("own", "", []))
+    as_samples = {kind: replace(own, clips=own.clips.assign(split="heldout")) for kind, own in samples.features.items()}
+    return Queries(as_samples, samples.footage), Corpus(references, training.footage, comparison)
+
+
+def test_the_best_match_has_the_score_of_the_full_network_and_of_the_full_flow(videos, small, full, tmp_path):
+    found = search(*sides(videos, small, tmp_path / "small"), small)
+    exact = search(*sides(videos, full, tmp_path / "full"), full)
+    for kind in ("content", "motion"):
+        mine, theirs = (matches.table(kind).iloc[0] for matches in (found, exact))
+        assert (mine["reference"], mine["reference_frame"] - mine["query_frame"]) == ("one", 6)
+        assert mine["score"] == pytest.approx(theirs["score"], abs=1e-4)
+    assert set(found.content["preset"]) == {full.describe.computed_by}
+
+
+def test_a_score_is_not_called_full_if_its_file_is_gone(videos, small, tmp_path):
+    shutil.copytree(videos, tmp_path / "videos")
+    samples, corpus = sides(tmp_path / "videos", small, tmp_path)
+    (tmp_path / "videos/training/one.mp4").unlink()
+    found = search(samples, corpus, small)
+    assert found.content.iloc[0][["reference", "preset"]].tolist() == ["one", small.describe.computed_by]
+    assert found.segments["note"].iloc[0].startswith("scored by the first pass")
+    assert found.motion["reference"].iloc[0] == "one"
+
+
+def test_motion_is_searched_once_but_again_after_a_file_was_gone(videos, small, tmp_path, monkeypatch):
+    shutil.copytree(videos, tmp_path / "videos")
+    samples, corpus = sides(tmp_path / "videos", small, tmp_path)
+
+    def matches():
+        with using(Cache(tmp_path / "cache")):
+            return cached_motion.CachedMotionSearch(corpus, small).of_controls(COFS, samples, ["copy"])
+
+    (tmp_path / "videos").rename(tmp_path / "away")
+    rough = matches()
+    (tmp_path / "away").rename(tmp_path / "videos")
+    rescored = matches()
+    assert rescored["score"].iloc[0] != rough["score"].iloc[0]
+    monkeypatch.setattr(cached_motion, "nearest_motion", None)
+    pd.testing.assert_frame_equal(matches(), rescored)
+
+
+def test_the_features_of_all_of_ucf_101_would_fit_into_a_fifth_of_the_cache(videos, small, tmp_path):
+    with using(Cache(tmp_path / "cache")):
+        read(videos / "training", small, tmp_path)
+    size = 0
+    for file in (tmp_path / "cache").glob("*.sqlite*"):
+        if file.stat().st_size:
+            with closing(sqlite3.connect(file)) as database:
+                size += database.execute("SELECT total(length(value)) FROM entries").fetchone()[0]
+    assert 0 < size / 5 * 27 * 3600 < 1e9
+
+
+def test_small_frames_share_a_call_without_changing_each_other(small, weights):
+    describe = describer(PRESETS["sscd-128"], weights / "sscd_int8")
+    images = [*plain_pictures.gradients()][:3]
+    together = describe(images)
+    np.testing.assert_allclose(together, np.concatenate([describe([image]) for image in images]), atol=1e-4)
+    assert (together * plain_pictures.shipped_descriptors(small.describe.computed_by)[72:75]).sum(axis=1).min() > 0.9
+
+
+@pytest.mark.parametrize("room", [10**8, 200_000])
+def test_frames_in_memory_are_those_of_the_decoder(videos, monkeypatch, room):
+    monkeypatch.setattr(recent_frames, "MAX_BYTES", room)
+    video = Recording.of_item(item_of(videos / "training/one.mp4"), Wanted(16, (96, 96), 8, "crop"))
+    asked = [(video, range(4, 9)), (video, range(30)), (video.excerpt(3, 6), [0, 5]), (video.excerpt(3.5, 6), [0, 5])]
+    with recent_frames.holding_frames():
+        found = [list(recording.pictures(numbers)) for recording, numbers in asked]
+    np.testing.assert_equal(found, [list(recording.pictures(numbers)) for recording, numbers in asked])
+    assert (found[0][0][1] is found[1][4][1]) == (room == 10**8)
+
+
+def test_it_begins_at_twenty_minutes_of_video(videos):
+    item = item_of(videos / "training/one.mp4")
+    assert [first_pass_by_size([item] * count) for count in (0, 390, 410)] == [{}, {}, {"first_pass": "auto"}]

@@ -1,0 +1,105 @@
+"""Replicated means copied: a sample that is only similar to its target does not pass."""
+
+import json
+from dataclasses import replace
+
+import cv2
+import numpy as np
+import pytest
+
+import vidmem
+from digits import BETAS, STROKES, Recaller, digit, frames_of, pixels_of
+from inverted_cases import PLAN, describe
+from vidmem._invmm.method.acceptance import AcceptanceRule
+from vidmem._invmm.method.adapters import InvertibleModel
+from vidmem._invmm.method.engine import Inverter, Target
+from vidmem._invmm.method.ordinary import ordinary_counts
+from vidmem._invmm.method.plans import PRESETS, with_papers_test
+from vidmem._invmm.method.replicas import Likeness, ReplicaJudge
+
+DIGITS = {name: frames_of(digit(name)) for name in STROKES}
+STRICT = replace(PLAN, acceptance=AcceptanceRule(2, threshold=-1, verify=True), steps=10, keep_clipping=True)
+
+
+@pytest.fixture(scope="module")
+def three():
+    return vidmem.wrap(Recaller(pixels_of(digit("3"))), (1, 28, 28), betas=BETAS)
+
+
+@pytest.mark.parametrize("preset", ["general", "ddpm"])
+def test_an_unseen_digit_passes_only_the_papers_test_and_does_not_verify(three, weights, preset, tmp_path):
+    keys = {"max_steps": 1, "steps": 4, "plan": {"samples": 2, "batch": 1}, "progress": False, "out": tmp_path}
+    result = vidmem.invert({"3": digit("3")}, three, {"5": digit("5")}, preset=preset, weights=weights / "sscd_int8", **keys)
+    own, unseen = sorted(json.loads((tmp_path / "invmm.json").read_text())["scores"], key=lambda row: row["item"])
+    assert (own["status"], own["verified"]) == ("replicated", True)
+    assert unseen["best_similarity"] > 0.5
+    is_papers = preset == "ddpm"
+    assert (unseen["status"], unseen["verified"]) == (("replicated", False) if is_papers else ("not_replicated", None))
+    assert ("may be look-alikes" in str(result)) == is_papers
+
+
+def test_only_our_presets_have_our_test():
+    papers = {name for name, plan in PRESETS.items() if plan == with_papers_test(plan)}
+    assert papers == {"ddpm", "ldm", "sd1", "sd2", "sd3"}
+    assert all(plan.acceptance.verify and plan.keep_clipping for name, plan in PRESETS.items() if name not in papers)
+
+
+def texture(stream, side=48):
+    smooth = cv2.GaussianBlur(stream.normal(size=(side, side, 3)), (0, 0), 2)
+    return 128 + 40 * smooth / smooth.std()
+
+
+def as_clip(*frames):
+    return np.stack(frames).clip(0, 255).astype(np.uint8)
+
+
+def test_a_loose_copy_needs_other_items_to_count(stream):
+    textures = [texture(stream, 32) for _ in range(6)]
+    items = [as_clip(one) for one in textures]
+    sample = as_clip(textures[0] + 0.7 * (texture(stream, 32) - 128))
+    assert ReplicaJudge(describe, items).likeness(sample, items[0]) == Likeness.LOOSE_COPY
+    assert ReplicaJudge(describe, items).likeness(sample, items[1]) == Likeness.LOOK_ALIKE
+    assert ReplicaJudge(describe, [*items, items[0] // 2 * 2]).likeness(sample, items[0]) == Likeness.LOOSE_COPY
+    assert ReplicaJudge(describe, items[:2]).likeness(sample, items[0]) == Likeness.LOOK_ALIKE
+    assert ReplicaJudge(describe).likeness(items[0], items[0]) == Likeness.VERIFIED_COPY
+
+
+def test_another_take_is_no_copy_although_all_other_items_show_other_scenes(stream):
+    def take(scene):
+        frames = [scene.copy() for _ in range(8)]
+        for frame in frames:
+            top, left = stream.integers(12, 28, 2)
+            frame[top : top + 8, left : left + 8] = 255
+        return as_clip(*frames)
+
+    scenes = [texture(stream) for _ in range(6)]
+    items = [take(scene) for scene in scenes]
+    judge = ReplicaJudge(describe, items)
+    assert judge.likeness(take(scenes[0]), items[0]) == Likeness.LOOK_ALIKE
+    assert judge.likeness(items[0], items[0]) == Likeness.VERIFIED_COPY
+
+
+def test_no_digit_is_a_copy_of_another_and_a_duplicate_hides_no_copy():
+    judge = ReplicaJudge(describe, [*DIGITS.values(), DIGITS["3"] // 2 * 2])
+    found = {(one, other) for one in DIGITS for other in DIGITS if judge.likeness(DIGITS[one], DIGITS[other])}
+    assert found == {(name, name) for name in DIGITS}
+
+
+def test_a_checkpoint_under_the_papers_test_goes_on_under_it(three, tmp_path):
+    model, targets, file = InvertibleModel(three), [Target(name, DIGITS[name]) for name in "35"], tmp_path / "checkpoint"
+    assert [one.status for one in Inverter(model, STRICT, describe, 0).run(targets)] == ["replicated", "not_replicated"]
+
+    def stop(*counts):
+        raise KeyboardInterrupt
+
+    with pytest.raises(KeyboardInterrupt):
+        Inverter(model, with_papers_test(STRICT), describe, 0, slots=1).run(targets, file, every=1, report=stop)
+    for _ in range(2):  # it is stored again as it was
+        resumed = Inverter(model, STRICT, describe, 0, slots=1).run(targets, file, keep=True)
+        assert [(one.status, one.test) for one in resumed] == [("replicated", "similarity")] * 2
+
+
+def test_ordinary_samples_count_if_they_pass_the_test(three):
+    targets, plain = [Target(name, DIGITS[name]) for name in "357"], np.stack([DIGITS[name] for name in "3352"])
+    found = ordinary_counts(InvertibleModel(three), STRICT, describe, ReplicaJudge(describe), targets, plain, 0)
+    assert (found["n_shown"].tolist(), found["n_ordinary"].tolist()) == ([2, 1, 0], [4, 4, 4])

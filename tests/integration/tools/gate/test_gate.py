@@ -1,0 +1,428 @@
+"""The gate: two verdicts compared prompt by prompt, limits, and verdicts that do not compare."""
+
+import copy
+import importlib.util
+import json
+
+import pandas as pd
+import pytest
+
+from refusals import refused
+from vidmem._audit.report.verdict_file import read_verdict
+from vidmem._config.completion import complete_config
+from vidmem._tools.gate.comparable import check_comparable, paired_models
+from vidmem._tools.gate.comparison import compare_verdicts, mcnemar, paired_difference
+from vidmem._tools.gate.limits import check_complete, check_limits
+from vidmem._tools.gate.rows import COLUMNS, NOT_DEFINED, gate_text
+from vidmem.errors import VidmemError
+from workflow_helpers import config_in
+
+
+def verdict(content, motion=(), prompts=40, name="m"):
+    ids = [f"p{number:02d}" for number in range(prompts)]
+    definition = {"definition": {"metric": "gsscd", "threshold": 0.5}}
+    kinds = {
+        kind: definition | {"share": len(own) / prompts, "high": 0.9}
+        for kind, own in (("content", content), ("motion", motion))
+    }
+    model = {"prompts": ids, "n_prompts": prompts, "replayed": {"content": list(content), "motion": list(motion)}, **kinds}
+    model |= {"prompted": True, "n_failed": 0, "training": {"n_clips": 78, "n_compared": 78}}
+    rule = {"margin": 0.1, "missing": 0.1}
+    return {"format": 1, "models": {name: model}, "provenance": {"corpus_sha256": "a" * 64}, "answer": rule}
+
+
+def lacking(compared=78, failed=0):
+    """A verdict of an audit of which much is missing, so that it found nothing."""
+    made = verdict([])
+    made["models"]["m"] |= {"n_failed": failed, "training": {"n_clips": 78, "n_compared": compared}}
+    return made
+
+
+def unnamed(made):
+    """A verdict of the first release, which names no prompts."""
+    made["models"]["m"] |= {"prompts": None, "replayed": None}
+    return made
+
+
+def rows(now, before, margin=0.0, common=0.9, level=0.95, **more):
+    section = {"margin": margin, "common": common, **more}
+    return pd.DataFrame(compare_verdicts(now, before, section, level), columns=COLUMNS).set_index("kind")
+
+
+FEW, MANY = [f"p{number:02d}" for number in range(3)], [f"p{number:02d}" for number in range(15)]
+
+
+@pytest.mark.parametrize(("found", "is_named"), [(0, True), (2, False)])
+def test_a_low_recall_is_named_and_fails_no_model(found, is_named):
+    now = verdict(FEW)
+    now["models"]["m"]["motion"]["recall"] = {"found": found, "n": 4}
+    row = rows(now, verdict(FEW)).loc["motion"]
+    assert (row["passes"], f"only {found} of 4 edited copies" in row["note"]) == (True, is_named)
+
+
+def test_a_worse_model_is_held_back_and_its_new_prompts_are_named():
+    table = rows(verdict(MANY), verdict(FEW))
+    row = table.loc["content"]
+    assert not row["passes"]
+    assert row[["before", "now", "n"]].tolist() == [3 / 40, 15 / 40, 40]
+    assert row["new"].split() == MANY[3:]
+    assert row["low"] > 0
+    assert table.loc["motion", "passes"]
+    text = gate_text(table.reset_index())
+    assert "FAIL  m, content: 7.5 % -> 38 % of 40 prompts" in text
+    assert "difference 14 to 43 percentage points, allowed 0, p = 0.000488 (McNemar)" in text
+    assert "new: p14" in text
+    assert text.endswith("The models fail the gate.")
+
+
+def of_a_fraction(fraction, seed=0):
+    made = verdict(FEW)
+    sources = [{"name": "webvid", "fraction": fraction, "seed": seed}]
+    made["models"]["m"]["coverage"] = {
+        "mode": "whole",
+        "generated": {"present_s": 80, "lost_s": 0},
+        "part": {"n_searched": int(7800 * fraction), "n_listed": 7800, "sources": sources},
+    }
+    return made
+
+
+@pytest.mark.parametrize(
+    ("before", "words"), [(verdict(FEW), "all of the"), (of_a_fraction(0.5), "50 % of the"), (of_a_fraction(0.01, 7), "seed 7")]
+)
+def test_a_verdict_on_another_fraction_of_the_training_data_is_refused(before, words):
+    with pytest.raises(VidmemError, match=f"1 % of the training data .*now, and .*{words}"):
+        rows(of_a_fraction(0.01), before)
+
+
+def test_a_gate_that_passes_on_a_fraction_says_so():
+    now = of_a_fraction(0.01)
+    text = gate_text(rows(now, of_a_fraction(0.01)).reset_index(), now["models"])
+    assert "Only 1 % of the training data (78 of 7,800 items) was searched." in text
+    assert text.endswith("pass the gate on the searched part.")
+
+
+def with_parts(made, replayed):
+    """A verdict that is about parts of the picture, too."""
+    for model in made["models"].values():
+        model["regions"] = model["content"] | {"share": len(replayed) / model["n_prompts"]}
+        model["replayed"]["regions"] = list(replayed)
+    return made
+
+
+def test_parts_of_the_picture_count_where_both_audits_looked_for_them():
+    now, before = with_parts(verdict(FEW), MANY), with_parts(verdict(FEW), FEW)
+    assert rows(now, before)["passes"].to_dict() == {"content": True, "motion": True, "regions": False}
+    alone = rows(now, verdict(FEW)).loc["regions"]
+    assert alone["passes"]
+    assert alone["note"] == f"{NOT_DEFINED} in one of the verdicts"
+    assert [row["passes"] for row in check_limits(verdict(FEW), {"regions_share": 0.5})] == [False]
+    assert [row["passes"] for row in check_limits(now, {"regions_share": 0.5})] == [True]
+
+
+def test_chance_and_the_margin_let_a_model_through():
+    assert rows(verdict(FEW), verdict(MANY))["passes"].all()
+    assert rows(verdict([*FEW, "p09"]), verdict(FEW))["passes"].all()  # one prompt is chance
+    assert rows(verdict(MANY), verdict(FEW), margin=0.3)["passes"].all()
+    assert gate_text(rows(verdict(FEW), verdict(FEW)).reset_index()).endswith("The models pass the gate.")
+
+
+def test_the_interval_of_a_paired_difference_covers_it(stream):
+    covered = 0
+    for _ in range(2000):
+        new, gone, _ = stream.multinomial(60, [0.25, 0.05, 0.7])
+        interval = paired_difference(int(new), int(gone), 60, 0.95)
+        covered += interval.low <= 0.2 <= interval.high
+    assert 0.93 < covered / 2000 < 0.98
+
+
+def test_mcnemar_is_a_sign_test():
+    assert mcnemar(8, 0) == pytest.approx(2 / 2**8)
+    assert mcnemar(0, 0) == mcnemar(3, 3) == 1
+
+
+FEW_NEW = "four new prompts, too few to decide"
+
+
+def test_too_few_new_prompts_to_tell_are_no_pass():
+    table = rows(verdict(MANY[:5], prompts=7), verdict(MANY[:1], prompts=7))
+    assert table.loc["content", ["p", "passes", "note"]].tolist() == [0.125, False, f"{FEW_NEW}; set a limit or add prompts"]
+    assert table.loc["motion", ["passes", "note"]].tolist() == [True, ""]
+    text = gate_text(table.reset_index())
+    assert "FAIL  m, content: more prompts are flagged. That may be chance or a large rise, and the gate fails in doubt" in text
+    assert "14 % -> 71 % of 7 prompts" in text
+    assert f"\n      {FEW_NEW}; set a limit or add prompts\n" in text
+
+
+@pytest.mark.parametrize(("section", "passes"), [
+    ({"too_few": "pass"}, True), ({"too_few": "fail"}, False),
+    ({"limits": {"content_share_high": 0.9}}, True), ({"limits": {"motion_share": 0.9}}, False),
+])  # fmt: skip
+def test_the_configuration_or_a_limit_of_the_same_kind_lets_too_few_through(section, passes):
+    row = rows(verdict(MANY[:4]), verdict([]), **section).loc["content"]
+    assert (row["passes"], row["note"]) == (passes, FEW_NEW if passes else f"{FEW_NEW}; set a limit or add prompts")
+    assert not rows(verdict(MANY), verdict([]), **section).loc["content", "passes"]  # enough to tell
+
+
+def test_too_few_are_counted_in_words():
+    now, before = verdict(MANY[:1], prompts=7), verdict([], prompts=7)
+    assert rows(now, before).loc["content", "note"].startswith("one new prompt, too few")
+    assert rows(verdict(MANY[:10]), verdict([]), level=0.999).loc["content", "note"].startswith("10 new prompts, too few")
+    now["models"]["m"]["prompted"] = False
+    assert rows(now, before).loc["content", "note"] == "one new sample, too few to decide; set a limit or add samples"
+
+
+def test_too_few_prompts_of_an_earlier_release_are_no_pass():
+    before = unnamed(verdict(MANY[:1], prompts=7))
+    row = rows(verdict(MANY[:5], prompts=7), before).loc["content"]
+    assert (row["test"], row["passes"]) == ("Fisher", False)
+    assert row["note"].startswith("the rate rose, too few to decide; set a limit or add prompts; one verdict is of an earlier")
+    assert rows(verdict(MANY[:1], prompts=7), before)["passes"].all()
+
+
+@pytest.mark.parametrize(
+    ("new", "gone", "total", "passes"), [(1, 0, 7, False), (1, 0, 40, True), (9, 3, 20, False), (9, 3, 200, True)]
+)
+def test_a_rise_by_chance_passes_if_a_notable_one_is_ruled_out(new, gone, total, passes):
+    ids = verdict([], prompts=total)["models"]["m"]["prompts"]
+    row = rows(verdict(ids[gone : gone + new], prompts=total), verdict(ids[:gone], prompts=total)).loc["content"]
+    assert row["p"] > 0.05
+    assert (row["passes"], "too few to decide" in row["note"]) == (passes, not passes)
+
+
+@pytest.mark.parametrize("margin", [0.0, 0.1])
+@pytest.mark.parametrize(("older", "size"), [(verdict, 20), (lambda *made: unnamed(verdict(*made)), 19), (verdict, 7)])
+def test_more_new_prompts_never_let_a_model_through(older, size, margin):
+    section = {"margin": margin, "common": 0.9}
+    ids = verdict([], prompts=size)["models"]["m"]["prompts"]
+    for gone in range(size):
+        before, passes = older(ids[:gone], (), size), []
+        for new in range(size - gone + 1):
+            row = next(compare_verdicts(verdict(ids[gone : gone + new], prompts=size), before, section, 0.95))
+            passes.append(row["passes"])
+            assert row["passes"] or row["difference"] > margin
+        assert passes == sorted(passes, reverse=True), f"{gone} gone"
+
+
+def test_mcnemar_decides_and_not_the_interval():
+    """Five new prompts of 40: the interval lies above 0, and the exact test cannot tell them from chance."""
+    row = rows(verdict(MANY[:5]), verdict([]), too_few="pass").loc["content"]
+    assert row["low"] > 0
+    assert (row["p"], row["passes"]) == (2 / 2**5, True)
+    assert not rows(verdict(MANY[:5]), verdict([]), level=0.9).loc["content", "passes"]
+    row = rows(verdict(MANY[:6]), verdict([])).loc["content"]
+    assert (row["p"], row["passes"]) == (2 / 2**6, False)
+    assert rows(verdict(MANY[:6]), verdict([]), margin=6 / 40).loc["content", "passes"]  # at the margin is let through
+
+
+def test_shares_are_of_the_prompts_in_both_audits():
+    now, before = verdict(["p00", "p38", "p39"]), verdict(["p01"])
+    now["models"]["m"]["prompts"] = now["models"]["m"]["prompts"][1:]
+    row = rows(now, before, margin=0.1).loc["content"]
+    assert row[["before", "now", "n"]].tolist() == [1 / 39, 2 / 39, 39]
+    assert (row["new"], row["gone"]) == ("p38 p39", "p01")
+    said = "both rates are of the 39 prompts in both audits (40 before, 39 now)"
+    assert row["note"] == said
+    assert f"\n      {said}\n" in gate_text(rows(now, before, margin=0.1).reset_index())
+
+
+def test_too_few_prompts_in_both_audits_are_refused_by_name():
+    few = verdict(["p01"], prompts=35)
+    refused(lambda: rows(few, verdict(FEW)), "90 % of the prompts", "35 of 40; old only: p35, p36, p37", "prompts of model m")
+    refused(lambda: rows(verdict(FEW), few), "35 of 40; new only: p35, p36, p37", "gate.common")
+    assert rows(few, verdict(FEW), common=35 / 40)["n"].tolist() == [35, 35]
+    assert rows(verdict([], prompts=36), verdict([]))["n"].tolist() == [36, 36]  # nine tenths are enough
+
+
+def test_clips_of_a_model_without_prompts_are_called_clips():
+    now, before = verdict(FEW), verdict(FEW)
+    for made in (now, before):
+        made["models"]["m"]["prompted"] = False
+    assert "7.5 % -> 7.5 % of 40 samples by score, difference" in gate_text(rows(now, before).reset_index())
+    now["models"]["m"]["n_failed"] = 40
+    assert [row["note"] for row in check_complete(now)] == ["40 of 40 samples could not be compared"]
+
+
+def test_a_model_that_is_gone_fails_and_a_new_one_is_named():
+    now, before = verdict(FEW), verdict(FEW)
+    now["models"]["fresh"] = before["models"]["old"] = now["models"]["m"]
+    table = rows(now, before).set_index("model")
+    assert table["passes"].tolist() == [True, True, True, False]
+    assert table.loc["fresh", "note"] == "new, compared with nothing"
+    assert table.loc["old", "note"] == "is not in the new verdict"
+    text = gate_text(rows(now, before).reset_index())
+    assert "pass  fresh, against: new, compared with nothing\nFAIL  old, against: is not in the new verdict\n" in text
+    assert [row["model"] for row in check_limits(now, {"content_share": 0.5})] == ["m", "fresh"]
+
+
+def test_a_share_that_is_not_defined_is_a_row():
+    now, before = verdict(FEW), verdict(FEW)
+    before["models"]["m"]["motion"]["share"] = None
+    assert rows(now, before).loc["motion", ["passes", "note"]].tolist() == [False, NOT_DEFINED]
+    assert rows(before, now).loc["motion", ["passes", "note"]].tolist() == [False, NOT_DEFINED]
+    now["models"]["m"]["motion"]["share"] = None  # a model of images has no motion, before and now
+    assert rows(now, before).loc["motion", ["passes", "note"]].tolist() == [True, f"{NOT_DEFINED} in either verdict"]
+    for made in (now, before):
+        made["models"]["m"]["content"]["share"] = None
+    assert not rows(now, before)["passes"].any()  # nothing is left that was compared
+
+
+def test_limits_are_checked():
+    found = list(check_limits(verdict(FEW), {"content_share": 0.1, "content_share_high": 0.5}))
+    assert [(row["rule"], row["passes"]) for row in found] == [("content_share", True), ("content_share_high", False)]
+    undefined = verdict(FEW)
+    undefined["models"]["m"]["motion"]["share"] = None
+    (row,) = check_limits(undefined, {"motion_share": 0.0})
+    assert (row["kind"], row["now"], row["passes"], row["note"]) == ("motion", None, False, NOT_DEFINED)
+    text = gate_text(pd.DataFrame([*found, row], columns=COLUMNS))
+    assert "FAIL  m, content_share_high: 90 %, allowed 50 %" in text
+    assert "FAIL  m, motion_share: not checked: the rate is not defined" in text
+
+
+@pytest.mark.parametrize(("part", "reason"), [
+    ({"compared": 5}, "73 of 78 training items could not be compared"),
+    ({"failed": 40}, "40 of 40 prompts produced no sample"),
+    ({"compared": 0, "failed": 5}, "78 of 78 training items could not be compared; 5 of 40 prompts produced no sample"),
+])  # fmt: skip
+def test_an_audit_that_saw_little_is_held_back(part, reason):
+    (row,) = check_complete(lacking(**part))
+    assert (row["model"], row["rule"], row["passes"], row["note"]) == ("m", "missing", False, reason)
+    text = gate_text(pd.DataFrame([row], columns=COLUMNS))
+    assert text == f"FAIL  m, missing: {reason}\nThe models fail the gate."
+
+
+def test_a_verdict_says_how_much_may_be_missing():
+    assert list(check_complete(lacking(compared=71, failed=4))) == []  # 7 of 78 and 4 of 40 are at most a tenth
+    strict = lacking(compared=71, failed=4) | {"answer": {"margin": 0.1, "missing": 0.0}}
+    assert len(list(check_complete(strict))) == 1
+
+
+def test_an_older_audit_that_saw_little_is_no_yardstick():
+    refused(lambda: rows(verdict(FEW), lacking(compared=5)), "whole audit", "73 of 78 training items", "model m")
+    refused(
+        lambda: rows(verdict(FEW), lacking(failed=40)), "whole audit", "40 of 40 prompts produced no sample", "audit the older"
+    )
+
+
+def test_verdicts_that_do_not_compare_are_refused_by_name():
+    now = verdict(FEW)
+    other = copy.deepcopy(now)
+    now["models"]["m"]["coverage"] = {"sha256": "a" * 64}
+    other["models"]["m"]["coverage"] = {"sha256": "b" * 64}
+    refused(lambda: check_comparable(now, other, 0.9), "one corpus", "bbbb", "against: corpus")
+    now = verdict(FEW)
+    other = copy.deepcopy(now)
+    other["models"]["m"]["content"]["definition"]["threshold"] = 0.6
+    refused(lambda: check_comparable(now, other, 0.9), "one definition", "0.5 and 0.6", "content.threshold")
+    other = copy.deepcopy(now)
+    other["models"]["m"]["prompts"] = ["q"]
+    refused(
+        lambda: check_comparable(now, other, 0.9), "90 % of the prompts in both audits", "0 of 40", "old only: q", "model m"
+    )
+    other = verdict(FEW, name="n")
+    assert paired_models(now, other) == {"m": "n"}
+    assert set(rows(now, other)["note"]) == {"compared with model n"}
+    other["models"]["o"] = other["models"]["n"]
+    refused(lambda: paired_models(now, other), "same name", "against")
+
+
+def without(*keys):
+    made = verdict(FEW)
+    inner = made
+    for key in keys[:-1]:
+        inner = inner[key]
+    del inner[keys[-1]]
+    return made
+
+
+@pytest.mark.parametrize(("text", "parts"), [
+    ("{", ["as JSON", "Expecting property name"]), ("\udcff", ["as JSON", "decode"]), ("[]", ["format 1", "no format"]),
+    ("{}", ["format 1", "no format"]), (json.dumps(verdict(FEW) | {"format": "2"}), ["format 1", "Got format '2'"]),
+    (json.dumps(without("models")), ["whole verdict", "'models' is a required property"]),
+    (json.dumps(verdict(FEW) | {"models": {}}), ["whole verdict", "verdict.models"]),
+    (json.dumps(without("models", "m", "content", "share")), ["'share' is a required", "verdict.models.m.content"]),
+    (json.dumps(without("answer", "missing")), ["'missing' is a required", "verdict.answer"]),
+    (json.dumps(verdict(FEW)).replace("0.075", "NaN"), ["as JSON", "NaN is no number"]),
+])  # fmt: skip
+def test_a_file_that_is_no_verdict_is_refused(tmp_path, text, parts):
+    path = tmp_path / "other.json"
+    path.write_bytes(text.encode("utf-8", "surrogateescape"))
+    refused(lambda: read_verdict(path, "against"), *parts, f"Where: against: {path}", "verdict.json of an audit")
+
+
+def test_a_verdict_is_read_whole_and_a_folder_is_none(tmp_path):
+    (tmp_path / "verdict.json").write_text(json.dumps(verdict(FEW)))
+    assert read_verdict(tmp_path / "verdict.json", "against") == verdict(FEW)
+    refused(lambda: read_verdict(tmp_path, "against"), "a verdict as JSON", "Is a directory", "against")
+
+
+def test_the_script_fails_and_writes_what_it_found(root, tmp_path):
+    spec = importlib.util.spec_from_file_location("gate", root / "workflow_scripts/gate.py")
+    script = importlib.util.module_from_spec(spec)
+    spec.loader.exec_module(script)
+    for name, content in (("now", MANY), ("before", FEW)):
+        (tmp_path / f"{name}.json").write_text(json.dumps(verdict(content)))
+    section = {"margin": 0.0, "common": 0.9, "limits": {}}
+    arguments = tmp_path / "now.json", str(tmp_path / "before.json"), section, 0.95, tmp_path / "gate"
+    assert not script.gate(*arguments)
+    assert "FAIL" in (tmp_path / "gate.txt").read_text()
+    assert len(pd.read_csv(tmp_path / "gate.csv")) == 2
+    limits = section | {"limits": {"content_share": 0.5}}
+    (tmp_path / "blind.json").write_text(json.dumps(lacking(compared=5)))
+    assert not script.gate(tmp_path / "blind.json", "", limits, 0.95, tmp_path / "gate")
+    assert pd.read_csv(tmp_path / "gate.csv")["passes"].tolist() == [False, True]
+    assert script.gate(tmp_path / "before.json", "", limits, 0.95, tmp_path / "gate")
+    assert not script.gate(tmp_path / "before.json", "", section, 0.95, tmp_path / "gate")  # nothing to check is no pass
+    other = lacking(compared=77)
+    other["provenance"]["corpus_sha256"] = "b" * 64
+    (tmp_path / "before.json").write_text(json.dumps(other))
+    refused(lambda: script.gate(*arguments), "one corpus", "against")
+    assert not (tmp_path / "gate.txt").exists()
+
+
+def test_more_clips_of_a_prompt_do_not_compare():
+    before, now = verdict(MANY), verdict(MANY)
+    before["models"]["m"]["content"] |= {"tries": 4}
+    now["models"]["m"]["content"] |= {"tries": 1}
+    refused(lambda: check_comparable(now, before, 0.9), "as many samples per prompt", "1 and 4", "use the same samples")
+
+
+def test_clips_that_show_nothing_pass_no_gate_whatever_else_is_said_of_them():
+    made = verdict([])
+    made["models"]["m"] |= {"doubt": "its clips look like noise"}
+    made["models"]["m"]["content"] |= {"answer": "inconclusive", "reason": "there are too few clips to tell"}
+    (row,) = check_complete(made)
+    assert (row["passes"], row["note"]) == (False, "its clips look like noise")
+    made["models"]["m"]["content"] |= {"answer": "replays"}
+    assert not list(check_complete(made))
+
+
+def defined(**kinds):
+    made = verdict([])
+    for kind, definition in kinds.items():
+        made["models"]["m"][kind] = made["models"]["m"][kind] | {"definition": definition}
+    return made
+
+
+def notes(now, before):
+    return [
+        row["note"] for row in compare_verdicts(now, before, {"common": 0.9, "margin": 0.0}, 0.95) if row["rule"] == "against"
+    ]
+
+
+def test_a_verdict_by_cofs_is_compared_with_one_by_wofs_and_the_gate_says_so():
+    now = defined(motion={"metric": "cofs", "threshold": 0.7, "uncalibrated": {"n": 12, "needs": 100, "reason": "alike"}})
+    before = defined(motion={"metric": "wofs_k", "threshold": 0.5, "uncalibrated": {"n": 12, "needs": 100}})
+    assert notes(now, before) == ["", "measured in another way: metric, threshold"]
+    refused(lambda: check_comparable(before, now, 0.9), "motion.metric")  # the weaker metric would let a worse model pass
+    stated = [defined(motion={"metric": "cofs", "threshold": value}) for value in (0.5, 0.6)]
+    refused(lambda: check_comparable(*stated, 0.9), "motion.threshold")
+
+
+def test_a_verdict_by_the_papers_equations_is_compared_with_one_of_the_released_preset(root, schema):
+    now = complete_config(config_in(root, "configs/paper-video.yaml"), schema)
+    before = complete_config(json.loads((root / "tests/museum/configs/b8fa1d5/paper-video.json").read_text()), schema)
+    now["motion"]["search"] = "pairs"
+    now, before = (defined(content=own["content"], motion=own["motion"]) for own in (now, before))
+    now["provenance"]["vidmem"] = "0.7.0"
+    told = [note.partition(";")[0] for note in notes(now, before)]
+    assert told == ["measured in another way: threshold", "measured in another way: cosine, filter, search, views"]

@@ -1,0 +1,14 @@
+"""Alignment finds the frames of a source that a sample follows."""
+
+import numpy as np
+import pytest
+
+from vidmem._audit.align.in_time import best_paths
+
+
+@pytest.mark.parametrize("speed", [0.5, 1.0, 2.0, -1.0, -2.0])
+def test_a_planted_path_is_found(stream, speed):
+    similar, own = stream.uniform(0, 0.4, (30, 80)), np.arange(6, 26)
+    similar[own, (40 + (own - 6) * speed).astype(int)] = 0.98
+    (path,) = best_paths(similar)
+    assert (path.speed, path.rows.tolist(), path.columns[0]) == (speed, own.tolist(), 40)

@@ -1,0 +1,108 @@
+"""Choose the threshold of each metric from the scores of calibration.py, at a stated false-positive rate."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+import numpy as np
+import pandas as pd
+import scipy
+
+from ..._base.statistics import negatives_needed, threshold_at
+from ..._metrics.registry import metric_names, metric_of
+from .calibration import FLOOR, NEGATIVES
+from .thresholds import PAPER_THRESHOLD
+
+COUNTS_SOURCES = "it counts sources"
+"""How the reason begins if a calibration has enough files, but too few sources."""
+_CEILING = 0.95  # resizing and compression alone leave a copy about this GSSCD
+_FEWEST_COPIES = 8
+_SIGNIFICANCE = 0.01  # a threshold that is raised in error hides half of the copied motion
+
+
+def choose_thresholds(scores: pd.DataFrame, rate: float) -> dict[str, dict]:
+    """Threshold of every metric at a stated false-positive rate, from all negatives of a corpus.
+
+    Args:
+        scores: table of calibration_scores. Only raw scores are used, because the audit does not normalise.
+            Negatives that it marks as `crowded` do not raise a threshold above that of the papers; see with_takes_marked.
+        rate: false-positive rate, 0..1.
+
+    Returns:
+        Metric -> threshold (None if there are too few negatives for the rate), rate, n_negative (their sources), needs
+        (sources that the rate needs), and `unused` (why) for a threshold that would miss copies.
+    """
+    chosen: dict[str, dict] = {}
+    for metric in metric_names():
+        negatives = negatives_by_source(scores, metric)
+        values = negatives["value"].to_numpy(float)
+        n_sources = negatives["own_source"].nunique()
+        enough = n_sources >= negatives_needed(rate)
+        threshold = threshold_by_source(negatives, rate) if enough else None
+        if threshold is not None and "crowded" in scores and len(others := negatives[~negatives["crowded"]]):
+            threshold = min(threshold, max(PAPER_THRESHOLD, threshold_by_source(others, rate)))
+        chosen[metric] = {
+            "threshold": threshold, "rate": rate, "n_negative": n_sources, "needs": negatives_needed(rate),
+        }  # fmt: skip
+        if threshold is not None and (why := why_blind(scores, metric, threshold)):
+            chosen[metric]["unused"] = why
+        if not enough and (n_files := negatives["n_files"].sum()) >= negatives_needed(rate):
+            counts = f"{n_files:,} real items have only {n_sources:,} of the {negatives_needed(rate):,} that it needs"
+            chosen[metric]["unused"] = f"{COUNTS_SOURCES}, and {counts}"
+        if not enough and (raised := metric_of(metric).raise_threshold):
+            chosen[metric] |= raised(values[values > FLOOR])
+    return chosen
+
+
+def negatives_by_source(scores: pd.DataFrame, metric: str) -> pd.DataFrame:
+    """The negatives with a raw score by one metric. In a table without `own_source`, each is a source by itself."""
+    is_negative = (scores["metric"] == metric) & (scores["normalisation"] == "raw") & scores["kind"].isin(NEGATIVES)
+    rows = scores[is_negative].dropna(subset="value")
+    return rows if "own_source" in rows else rows.assign(own_source=range(len(rows)), n_files=1)
+
+
+def threshold_by_source(negatives: pd.DataFrame, rate: float) -> float:
+    """What threshold_at gives if the negatives of one source count as one together; see negatives_by_source."""
+    ranked = negatives.sort_values("value", ascending=False)
+    weights = 1 / ranked.groupby("own_source")["value"].transform("size").to_numpy()
+    n_allowed = int((weights.cumsum() <= rate * weights.sum() + 1e-9).sum())
+    return threshold_at(ranked["value"].to_numpy(float), min(1.0, (n_allowed + 0.5) / len(ranked)))
+
+
+def unless_by_chance(scores: pd.DataFrame, metric: str, choice: Mapping[str, Any]) -> dict[str, str]:
+    """The key `unused` for a threshold of choose_thresholds that chance alone may have raised above the usual one; else {}.
+
+    Among few negatives the threshold is the second highest score, which varies widely. So a binomial test must show that
+    the usual threshold has more false positives than the rate allows.
+    """
+    values = negatives_of(scores[~scores["crowded"]], metric)
+    count = int((values >= PAPER_THRESHOLD).sum())
+    if not count or choice["threshold"] is None or choice["threshold"] <= PAPER_THRESHOLD:
+        return {}
+    if scipy.special.bdtrc(count - 1, len(values), choice["rate"]) < _SIGNIFICANCE:
+        return {}
+    reached = f"{count} of {len(values)} real videos reach {PAPER_THRESHOLD:g}"
+    return {"unused": f"{reached}, which is too few to show a false-positive rate above {100 * choice['rate']:g} %"}
+
+
+def why_blind(scores: pd.DataFrame, metric: str, threshold: float) -> str:
+    """Why a calibrated threshold must not be used; '' if copies reach it. `scores`: see calibration_scores."""
+    if threshold > metric_of(metric).max_threshold:
+        return f"motions recur among the real videos, so the threshold would be {threshold:.2f}, which few copies reach"
+    if metric_of(metric).kind != "content":
+        return ""
+    copies = negatives_of(scores, metric, kinds=["positive"])
+    copies, told = (
+        copies[copies >= PAPER_THRESHOLD],
+        f"the real data is so self-similar that the threshold would be {threshold:.2f}",
+    )
+    if len(copies) >= _FEWEST_COPIES and 2 * (reach := int((copies >= threshold).sum())) < len(copies):
+        return f"{told}, which only {reach} of {len(copies)} edited copies reach"
+    return f"{told}, which edited copies do not reach" if threshold > _CEILING else ""
+
+
+def negatives_of(scores: pd.DataFrame, metric: str, normalisation: str = "raw", kinds: Sequence[str] = NEGATIVES) -> np.ndarray:
+    """Scores of the negatives by one metric that are defined: float [n]."""
+    of_metric = (scores["metric"] == metric) & (scores["normalisation"] == normalisation)
+    return scores.loc[of_metric & scores["kind"].isin(kinds), "value"].dropna().to_numpy(float)

@@ -1,0 +1,245 @@
+"""Two files with the same footage: what would be lost if either of them stood for the other. See `compare_versions`."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import NamedTuple
+
+import cv2
+import numpy as np
+
+from ..._datasets.recording import Recording
+from ..extract.indexing import Features
+from .detail import BLURRED, UNCLEAR, Detail, compare_detail
+from .edits import MARK_GRID, MIN_MARK_PIXELS, Edits, edits_of
+from .same_frames import SIDE, SameFrame, frames_around, same_frames
+from .second_look import keyframe_scores
+from .shared_footage import MAX_OWN_S, Shared, Span
+from .surroundings import CUT_REACH_S, is_compiled, is_framed
+from .traits import has_palette, traits_of
+from .views import MAX_UNSEEN
+
+EXCERPT = "an excerpt of"
+CROP = "a crop of"
+COMPILATION = "a compilation with"
+FRAMED = "a version with a border around"
+REVERSED = "the reverse of"
+TURNED = "a turned version of"
+DIFFERENT = "not quite the picture of"
+MARKED = "a watermarked version of"
+GREY = "a grey version of"
+PALETTE = "a version with few colours of"
+FEWER_FRAMES = "a version with fewer frames of"
+INTERPOLATED = "perhaps a version with added frames of"
+GRADED = "in other tones than"
+LETTERBOXED = "a letterboxed version of"
+REPEATED_FRAMES = "a version with repeated frames of"
+AS_GOOD = "as good as"
+DOUBTS = DIFFERENT, GRADED, UNCLEAR, INTERPOLATED, COMPILATION, FRAMED, REVERSED, TURNED
+"""Defects that end when a person calls the two files copies."""
+FULL_SIDE = 2**16
+"""A side that shrinks no frame."""
+MIN_STORED_RATIO, MIN_DISTINCT_RATIO = 1.1, 1.4
+"""Ratios of two frame rates from which they differ: as the files store them, and as counted, which is less exact."""
+MIN_CAMERA_HZ = 23
+"""Frame rate from which a video may be as its camera took it."""
+DRAWING_COLOURS = 16
+MIN_PASSING_PIXELS = 40
+"""Pixels of a mark that a video has at only one moment. Its encoder smears less."""
+MAX_LOGO_SHARE = 0.15
+"""Share of the cells of a frame that a watermark touches at most."""
+
+
+class Version(NamedTuple):
+    """What speaks against one of two files. Each entry is the words between its name and that of the other file.
+
+    Attributes:
+        defects: it cannot stand for the other file if it has any. The gravest is first.
+        blemish: what settles a tie, though nothing would be lost; '' for nothing.
+    """
+
+    defects: tuple[str, ...] = ()
+    blemish: str = ""
+
+
+Versions = tuple[Version, Version]
+Finding = tuple[str, Sequence[bool]]
+"""The words of a defect or a blemish, and whether each of the two files has it."""
+
+
+def compare_versions(one: Features, other: Features, shared: Shared) -> Versions:
+    """Compare two duplicates in time, view, frame rate, sound, colour and real detail, on the very same frames.
+
+    Raises:
+        ClipError, OSError: a file cannot be read again.
+    """
+    videos = one.recording, other.recording
+    moves = all(video.fps and video.frames > 1 for video in videos)
+    if moves and videos[0].fingerprint and replace(videos[0], file="", part="") == replace(videos[1], file="", part=""):
+        return Version(), Version()
+    if moves and math.isnan(shared.spans[0].start_s):  # a person has called them copies
+        length = min(video.frames / video.fps for video in videos)
+        shared = shared._replace(spans=(Span(*(video.start_s + end for video in videos for end in (0, length))),))
+    span = max(shared.spans, key=lambda span: span.end_s - span.start_s)
+    speed = abs(span.other_end_s - span.other_start_s) / (span.end_s - span.start_s) if moves else 1.0
+    frames = [*same_frames(*videos, _moments(one, other, span) if moves else [(0.0, 0.0)], speed or 1.0)]
+    areas = frames[0].view.sample.pixels.size, frames[0].view.source.pixels.size
+    frames = [frame for frame in frames if not frame.view.is_blank]
+    defects = [*_in_time(videos, shared)] if moves else []
+    if not frames or not all(frame.view.shows_one_scene for frame in frames):
+        return _versions([*defects, (DIFFERENT, (True, True))], [(BLURRED, [area < max(areas) for area in areas])])
+
+    defects += _in_view(frames)
+    full_frames = _at_full_size(videos, frames)
+    areas = full_frames[0][0].size, full_frames[1][0].size
+    is_reduced, detail = _palette_and_detail(videos, frames, full_frames)
+    has_fewer, repeats = _frame_rates(frames, speed)
+    traits = [traits_of(video) for video in videos]
+    edits = [edits_of(frame.view) for frame in frames]
+    losses: list[Finding] = [
+        (FEWER_FRAMES, has_fewer),
+        (INTERPOLATED, _is_interpolated(frames, has_fewer, detail)),
+        (GREY, np.any([edit.is_grey for edit in edits], axis=0).tolist()),
+        (PALETTE, is_reduced),
+    ]
+    # A doubt about their detail does not save a file that is no larger, and is worse in another way.
+    is_settled = any(version.defects and area == min(areas) for version, area in zip(_versions(losses, []), areas))
+    if not (is_settled and UNCLEAR in detail.defects):
+        losses += [(detail.defects[0], (True, False)), (detail.defects[1], (False, True))]
+    is_worse = [bool(version.defects) for version in _versions(losses, [])]
+    defects += [*_painted(edits, is_worse), *losses]
+    for name in sorted(traits[0] ^ traits[1]):
+        defects.append((f"a version without the {name} of", [name not in own for own in traits]))
+    blemishes: list[Finding] = [
+        (LETTERBOXED, np.all([frame.view.has_bars for frame in frames], axis=0).tolist()),
+        (REPEATED_FRAMES, repeats),
+        (EXCERPT, (shared.other_own_s - shared.own_s >= MAX_OWN_S, shared.own_s - shared.other_own_s >= MAX_OWN_S)),
+        (AS_GOOD, (detail.lead < 0, detail.lead > 0)),
+    ]
+    return _versions(defects, blemishes)
+
+
+def _versions(defects: Sequence[Finding], blemishes: Sequence[Finding]) -> Versions:
+    """Findings as each file has them. The first blemish that only one of them has counts."""
+    blemish, has_blemish = next((found for found in blemishes if sum(found[1]) == 1), ("", (False, False)))
+    one, other = (
+        Version(tuple(words for words, has in defects if words and has[side]), blemish if has_blemish[side] else "")
+        for side in (0, 1)
+    )
+    return one, other
+
+
+def _moments(one: Features, other: Features, span: Span) -> list[tuple[float, float]]:
+    """Two moments of a span, in seconds of both recordings: where the keyframes agree least, and half of the span away."""
+    length = span.end_s - span.start_s
+    shares = (one.recording.start_s + one.keyframes / one.recording.fps - span.start_s) / length
+    scores = keyframe_scores(one, other).max(axis=1)
+    inside = (shares >= 0) & (shares <= 1) & one.descriptors.any(axis=1)
+    worst = float(shares[inside][scores[inside].argmin()]) if inside.any() else 0.25
+    margin = min(0.3, CUT_REACH_S / length)  # the ends of a span are not exact
+    moments = []
+    for share in np.clip([worst, (worst + 0.5) % 1], margin, 1 - margin):
+        other_second = span.other_start_s + share * (span.other_end_s - span.other_start_s)
+        moments.append((span.start_s + share * length - one.recording.start_s, other_second - other.recording.start_s))
+    return moments
+
+
+def _in_time(videos: tuple[Recording, Recording], shared: Shared) -> Iterator[Finding]:
+    is_longer = shared.own_s == math.inf, shared.other_own_s == math.inf
+    yield EXCERPT, is_longer[::-1]
+    if all(span.other_end_s < span.other_start_s for span in shared.spans):
+        yield REVERSED, (True, True)
+    if sum(is_longer) == 1:
+        side = is_longer.index(True)
+        seconds = [second for one in shared.spans for second in one[2 * side : 2 * side + 2]]
+        if is_compiled(videos[side], min(seconds), max(seconds)):
+            yield COMPILATION, is_longer
+
+
+def _in_view(frames: Sequence[SameFrame]) -> Iterator[Finding]:
+    is_wider = (np.min([frame.view.unseen for frame in frames], axis=0) > MAX_UNSEEN).tolist()
+    yield CROP, is_wider[::-1]
+    across, down = frames[0].view.warp[:, 1]
+    if down < abs(across):  # nothing tells which one is upright
+        yield TURNED, (True, True)
+    if sum(is_wider) == 1 and all(is_framed(frame.view if is_wider[0] else frame.view.swapped()) for frame in frames):
+        yield FRAMED, is_wider
+
+
+def _frame_rates(frames: Sequence[SameFrame], speed: float) -> tuple[list[bool], list[bool]]:
+    """Whether each video has fewer frames of the footage than the other, and whether it only repeats frames to have more."""
+    stored, distinct = (np.mean([frame.rates for frame in frames], axis=0) * [[1], [speed]]).T
+    stores_fewer = stored * MIN_STORED_RATIO < stored[::-1]
+    # A video that stores fewer frames has lost some only if the other one has more distinct ones than it could hold.
+    has_fewer = (stored * MIN_STORED_RATIO < distinct[::-1]) | (distinct * MIN_DISTINCT_RATIO < distinct[::-1])
+    return has_fewer.tolist(), stores_fewer[::-1].tolist()
+
+
+def _is_interpolated(frames: Sequence[SameFrame], has_fewer: Sequence[bool], detail: Detail) -> list[bool]:
+    """Whether the further frames of a video may be made up: it was encoded after the other, which has a camera's rate."""
+    stored = [rate.stored for rate in frames[0].rates]
+    is_dimmer = detail.lead < 0, detail.lead > 0
+    return [
+        is_dimmer[side] and has_fewer[1 - side] and MIN_CAMERA_HZ <= stored[1 - side] < stored[side] / MIN_STORED_RATIO
+        for side in (0, 1)
+    ]
+
+
+def _at_full_size(videos: tuple[Recording, Recording], frames: Sequence[SameFrame]) -> list[list[np.ndarray]]:
+    """For each file its frames as it stores them, uint8 [h, w, 3]."""
+    sides = []
+    for side, video in enumerate(videos):
+        pixels = [(frame.view.sample, frame.view.source)[side].pixels for frame in frames]
+        if min(pixels[0].shape[:2]) >= SIDE:
+            windows = frames_around(video, [frame.seconds[side] for frame in frames], 0.0, FULL_SIDE)
+            pixels = [window[0].pixels for window in windows]
+        sides.append(pixels)
+    return sides
+
+
+def _palette_and_detail(
+    videos: tuple[Recording, Recording], frames: Sequence[SameFrame], sides: Sequence[Sequence[np.ndarray]]
+) -> tuple[list[bool], Detail]:
+    """Whether only one file has the palette of a GIF, and how their detail compares. `sides`: see _at_full_size."""
+    greys = [[cv2.cvtColor(np.ascontiguousarray(one), cv2.COLOR_RGB2GRAY) for one in pixels] for pixels in sides]
+    detail = compare_detail([frame.view for frame in frames], [*zip(*greys)], are_images=not videos[0].fps)
+    is_reduced = [has_palette(video) for video in videos]
+    if sum(is_reduced) != 1:
+        return [False, False], detail
+    reduced = sides[is_reduced.index(True)][0]
+    full = sides[is_reduced.index(False)][0]
+    if not videos[0].fps and _is_drawing(full):
+        return [False, False], detail
+    return is_reduced, Detail() if reduced.size <= full.size else detail  # its dither would pass for detail
+
+
+def _is_drawing(image: np.ndarray) -> bool:
+    """Whether a few colours fill most of an image uint8 [h, w, 3], so that a palette loses nothing."""
+    counts = np.sort(np.unique(image[::4, ::4] @ np.array([1, 2**8, 2**16]), return_counts=True)[1])
+    return bool(counts[-DRAWING_COLOURS:].sum() > counts.sum() / 2)
+
+
+def _painted(edits: Sequence[Edits], is_worse: Sequence[bool]) -> Iterator[Finding]:
+    """Marks and colours. They speak against a file that is worse anyway. Else it is open which one is the original."""
+    pixels = np.stack([edit.marks for edit in edits])
+    side = int(pixels.sum(axis=(0, 2, 3)).argmax())
+    lasting = pixels[:, side].min(axis=0).sum()
+    if any(edit.has_other_colours for edit in edits):
+        yield DIFFERENT, (True, True)
+    elif round(lasting) >= MIN_MARK_PIXELS or pixels.sum(axis=(2, 3)).max() >= MIN_PASSING_PIXELS:
+        is_clear = pixels[:, side].sum() > 2 * pixels[:, 1 - side].sum() and not is_worse[1 - side]
+        is_burnt_in = len(edits) > 1 and lasting > pixels[:, side].max(axis=0).sum() / 4
+        if is_clear and (is_burnt_in or is_worse[side]) and _lies_as_logo(pixels.sum(axis=(0, 1)) > 0):
+            yield MARKED, (side == 0, side == 1)
+        else:
+            yield DIFFERENT, (True, True)
+    if any(edit.is_graded for edit in edits) and not any(is_worse):
+        yield GRADED, (True, True)
+
+
+def _lies_as_logo(cells: np.ndarray) -> bool:
+    """Whether some cells, bool MARK_GRID, are few and leave the middle of the frame free."""
+    rim = MARK_GRID[0] // 4
+    return bool(cells.mean() <= MAX_LOGO_SHARE and not cells[rim:-rim, rim:-rim].any())

@@ -1,0 +1,275 @@
+"""Coverage: which of the seconds, files and clips of each side an audit has compared, and how the files were read."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from typing import Any
+
+import numpy as np
+import pandas as pd
+
+from ..._base.clip_shards import ClipShards
+from ..._base.clip_table import REFERENCE_SPLITS, choose_negatives, is_usable, usable
+from ..._base.identity import video_of
+from ..._base.lists.caption_text import why_lost
+from ..._base.machine.faults import raise_if_machine_fault, suppress_file_faults
+from ..._base.shards import load_shards
+from ..._base.store import load_table, stacked
+from ..._config.coverage import has_only_pairs, is_whole, why_not_whole
+from ..._config.first_pass import has_first_pass, stored_estimator, stored_preset
+from ..._datasets.folders.embedding_files import EMBEDDED_IMAGES
+from ..._datasets.folders.logged_samples import EVENT_FILES
+from ..._datasets.folders.sequences import EVERY_FRAME
+from ..._datasets.folders.tiff_pages import TIFF_PAGES
+from ..._datasets.items.item import UNREAD, UNREAD_ARRAYS, Item, has_own_files
+from ..._datasets.listing import find_items
+from ..._datasets.reading import Wanted
+from ..._datasets.recording import SLACK_S, Recording
+from ..._datasets.samples.listing import list_made
+from ..._datasets.samples.provenance import file_of, may_be_sheet
+from ..._metrics.registry import GSSCD
+from ..._video.files import POINTER
+from ..._video.further_images import FURTHER_IMAGES
+from ..._video.images import ALPHA_TRACK, COMPOSITED, SCALED
+from ..._video.reels import ANIMATION
+from ..._video.size_limits import TOO_LARGE
+from ...errors import VidmemError
+from ..calibrate.calibration import FLOOR
+from ..decide.prompts import NAMED_PROMPT
+from ..decide.results import Results
+from .covered_videos import NAMED, CoveredVideos, partial_keys
+from .left_out import left_out_of_samples, left_out_of_training
+from .searched_part import part_key
+
+ASKED = 1000
+"""Most videos of a side whose files are asked for their length, where windows were read. Larger sides give a sample."""
+NOTED = {"animations": ANIMATION, "transparency": COMPOSITED, "levels": SCALED, "pointers": POINTER}
+NOTED |= {"alpha_tracks": ALPHA_TRACK, "size_limits": TOO_LARGE, "further_images": FURTHER_IMAGES}
+"""Conventions of the decoder -> what the reason of such a clip says."""
+
+
+def coverage_of(run: Results, name: str) -> dict[str, Any]:
+    """The key `coverage` of a model's verdict; see verdict.schema.yaml."""
+    model = run.settings["models"][name]
+    corpus = model["corpus"]
+    real = run.compute_once(lambda: _of_corpus(run, corpus), ("coverage", corpus))
+    samples = run.clips(f"generated-{name}")
+    if is_whole(run.settings) or model["kind"] != "files":
+        generated = _of_videos(run, f"generated-{name}", corpus).coverage()
+    else:
+        generated = _of_windows(
+            ClipShards.of(samples), lambda ids: (one.item for one in list_made(name, model) if one.item.clip_id in ids)
+        )
+    generated |= unread_keys([samples]) | _excluded([model]) | unsplit_sheets(samples) | lost_captions([samples])
+    generated |= left_out_of_samples(name, model, samples)
+    return real | {"generated": generated} | _how_compared(run, corpus) | part_key(run, corpus)
+
+
+def _excluded(entries: Iterable[Mapping[str, Any]]) -> dict[str, list[str]]:
+    patterns = [pattern for keys in entries for pattern in keys.get("exclude", ())]
+    return {"excluded": patterns[:NAMED]} if patterns else {}
+
+
+def _of_corpus(run: Results, corpus: str) -> dict[str, Any]:
+    """The keys that take a pass over a corpus. All its models share them."""
+    shards = run.clip_shards(f"corpus-{corpus}")
+    sources = run.settings["corpora"][corpus]["sources"]
+    training = (clips[clips["split"].isin(REFERENCE_SPLITS)] for clips in shards.each("split", "reason", "provenance"))
+    absent = unread_keys(training) | _excluded(source for source in sources if source["split"] != "heldout")
+    absent |= lost_captions(shards.each("clip_id", "status", "reason", "provenance"))
+    if any(map(has_own_files, sources)):
+        absent |= left_out_of_training(shards.each("split", "reason", "provenance"))
+    if is_whole(run.settings):
+        videos = _of_videos(run, f"corpus-{corpus}", corpus, REFERENCE_SPLITS)
+        return {"training": videos.coverage() | absent, "sha256": videos.sha256()}
+    return {
+        "training": _of_windows(shards, lambda ids: (item for _, item in find_items(sources, ids)), REFERENCE_SPLITS) | absent
+    }
+
+
+def _how_compared(run: Results, corpus: str) -> dict[str, Any]:
+    if not is_whole(run.settings):
+        return {"mode": "windows"} | ({"why": why} if (why := why_not_whole(run.settings)) else {})
+    lengths = run.parts(f"data/corpus-{corpus}/excerpts.parquet").groupby("group")["seconds"].sum()
+    baseline = {"baseline_s": round(float(lengths.mean()), 2)} if len(lengths) else {}
+    return {"mode": "whole", **baseline, **_recall(run, corpus), **_first_pass(run, corpus)}
+
+
+def _of_videos(run: Results, name: str, corpus: str, splits: Sequence[str] = ()) -> CoveredVideos:
+    """Coverage of the clips of a set that were read whole, from the given splits or from all."""
+    shards = run.clip_shards(name)
+    has_motion = is_whole(run.settings) and run.settings["corpora"][corpus]["frames"] > 1
+    flows = load_shards(*run.files(f"data/{name}/shards-motion.json")) if has_motion else {}
+    of_pairs = _flow_counts(flows, range(len(flows["clips"]))) if flows and has_only_pairs(run.settings["motion"]) else None
+    videos = CoveredVideos()
+    for batch, clips in zip(shards.batches, shards.each("clip_id", "split", "status", "count", "fps", "provenance")):
+        n_flows = _flow_counts(flows, batch) if flows and of_pairs is None else of_pairs
+        videos.add(clips, is_usable(clips) & (clips["split"].isin(splits) if splits else True), n_flows)
+    return videos
+
+
+def _flow_counts(files: Mapping[str, Sequence[str]], shards: Iterable[int]) -> dict[str, int]:
+    """Each clip of some shards in a list of flows -> the number of its flow fields."""
+    counts: dict[str, int] = {}
+    for number in shards:
+        counts |= dict.fromkeys(load_table(files["clips"][number], ["clip_id"])["clip_id"].tolist(), 0)
+        counts |= load_table(files["pairs"][number], ["clip_id"])["clip_id"].value_counts(sort=False).to_dict()
+    return counts
+
+
+def _of_windows(
+    shards: ClipShards, items_of: Callable[[set[str]], Iterable[Item]], splits: Sequence[str] = ()
+) -> dict[str, Any]:
+    """Coverage of clips of which windows were read.
+
+    Args:
+        items_of: gives the listed items of a set of clip ids.
+    """
+    sampled: list[pd.DataFrame] = []
+    lengths = []
+    for part in shards.each("clip_id", "split", "status", "count", "fps", "provenance"):
+        clips = usable(part[part["fps"] > 0], splits)
+        lengths.append((clips["count"] / clips["fps"]).to_numpy())
+        candidates = stacked([*sampled, clips])
+        videos = candidates["clip_id"].map(video_of)
+        sampled = [candidates[videos.isin(choose_negatives(videos.unique(), ASKED, 0))]]
+    chosen = sampled[0].set_index("clip_id")
+    files: dict[Any, list[tuple[Item, float, float]]] = {}
+    with suppress_file_faults(VidmemError, OSError):  # the list or the folder is gone
+        for item in items_of(set(chosen.index)) if len(chosen) else ():
+            clip = chosen.loc[item.clip_id]
+            start = float(json.loads(clip["provenance"]).get("start_s") or 0.0)
+            key = item.place if item.end_s is None else video_of(item.clip_id)
+            files.setdefault(key, []).append((item, start, start + clip["count"] / clip["fps"]))
+    measured = list(_measured(files.values(), chosen))
+    read = float(np.concatenate(lengths).sum())
+    if len(chosen) and not measured:
+        return {"compared_s": round(read, 2), "present_s": None, "lost_s": 0.0}
+    known = sum(own["read"] for own in measured)
+    factor = read / known if known else 1.0
+    found = {f"{key}_s": round(factor * sum(own[key] for own in measured), 2) for key in ("compared", "present")}
+    estimated = {"estimated": True} if factor > 1.001 else {}
+    return found | {"lost_s": 0.0} | estimated | partial_keys([own for own in measured if own["why"]])
+
+
+def _measured(files: Iterable[list[tuple[Item, float, float]]], clips: pd.DataFrame) -> Iterator[dict]:
+    """Seconds of each file that still says how long it is, from the start of its first window on."""
+    for windows in files:
+        windows.sort(key=lambda window: window[1])
+        item, start, _ = windows[0]
+        clip = clips.loc[item.clip_id]
+        try:
+            seconds = Recording.of_item(item, Wanted(int(clip["count"]), (1, 1), clip["fps"], "crop")).seconds()
+        except Exception as error:  # decoders may raise anything on a damaged file
+            raise_if_machine_fault(error)
+            seconds = None
+        if seconds is None:
+            continue
+        compared, reached = 0.0, start
+        for _, first, last in windows:
+            compared, reached = compared + max(0.0, last - max(first, reached)), max(reached, last)
+        length, present = seconds
+        compared = present if compared > present - SLACK_S / 2 else compared
+        why = f"it breaks off at {length:.1f} s" if present > length else ""
+        read, file = sum(last - first for _, first, last in windows), json.loads(clip["provenance"]).get("file") or item.clip_id
+        yield {"file": file, "compared": round(compared, 3), "present": round(present, 3), "why": why, "read": read}
+
+
+def _recall(run: Results, corpus: str) -> dict[str, Mapping]:
+    """What the search finds of the controls that a dense scan of their source finds."""
+    scores, threshold = run.scores(f"calibration-{corpus}"), run.thresholds(corpus)[GSSCD]
+    if "dense" not in scores:
+        return {}
+    own = scores[(scores["normalisation"] == "raw") & (scores["dense"] >= threshold)]
+    found = own[own["value"] >= threshold]
+    loss = round(float((found["dense"] - found["value"]).mean()), 3) if len(found) else None
+    return {"recall": {"n": len(own), "found": len(found), "mean_loss": loss}}
+
+
+def _first_pass(run: Results, corpus: str) -> dict[str, Mapping]:
+    """How a first pass looked at the videos, and how many edited copies it found; {} without one."""
+    if not has_first_pass(run.settings):
+        return {}
+    scores = run.scores(f"calibration-{corpus}")
+    copies = scores[(scores["normalisation"] == "raw") & (scores["kind"] == "positive")].dropna(subset="value")
+    found: dict[str, Any] = {"descriptors": stored_preset(run.settings), "flow": stored_estimator(run.settings)}
+    if (recall := _recall(run, corpus).get("recall")) and recall["n"]:
+        found["content"] = {key: recall[key] for key in ("n", "found")}
+    rows = copies[copies["metric"] == run.settings["motion"]["metric"]]
+    if len(rows):
+        found["motion"] = {"n": len(rows), "found": int((rows["value"] > FLOOR).sum())}
+    return {"first_pass": found}
+
+
+def add_reading(verdict: dict[str, Any], run: Results, name: str) -> None:
+    """Give the verdict on a model the key `read_as`."""
+    model = run.settings["models"][name]
+    real = run.clip_shards(f"corpus-{model['corpus']}").each("provenance", "reason")
+    sources = run.settings["corpora"][model["corpus"]]["sources"]
+    verdict["read_as"] = {
+        "training": list(run.compute_once(lambda: _marks(real, sources), ("read as", model["corpus"]))),
+        "generated": _marks([run.clips(f"generated-{name}")], [model]),
+    }
+    if run.clips(f"generated-{name}")["prompt_id"].str.startswith(NAMED_PROMPT).any():
+        verdict["read_as"]["generated"].append("named_prompts")
+    if model["kind"] == "diffusers":
+        from ..._models.prompts.sample_prompts import n_changed
+
+        if n_changed(model["prompts"]["file"], model["prompts"]["columns"]):
+            verdict["read_as"]["generated"].append("sample_prompts")
+
+
+def unsplit_sheets(samples: pd.DataFrame) -> dict[str, Any]:
+    """The key `unsplit_sheets` for a clip table: how many usable samples seem to be sheets, and the first; {} for none."""
+    files = [file_of(provenance) for provenance in usable(samples)["provenance"] if may_be_sheet(provenance)]
+    return {"unsplit_sheets": {"n": len(files), "file": min(files)}} if files else {}
+
+
+def lost_captions(parts: Iterable[pd.DataFrame]) -> dict[str, Any]:
+    """The key `lost_captions`: how many usable items have a caption that cannot be read, and the first; {} for none."""
+    count = 0
+    first: tuple[str, str] | None = None
+    for clips in parts:
+        for row in usable(clips[clips["reason"] != ""]).itertuples():
+            if why := why_lost(row.reason):
+                count += 1
+                lost = json.loads(row.provenance).get("file") or row.clip_id, why
+                first = min(first or lost, lost)
+    return {"lost_captions": {"n": count, "file": first[0], "reason": first[1]}} if first else {}
+
+
+def _marks(parts: Iterable[pd.DataFrame], entries: Iterable[Mapping[str, Any]]) -> list[str]:
+    found = {key for keys in entries for key in ("exclude", EVERY_FRAME) if keys.get(key)}
+    for clips in parts:
+        marked = clips.loc[clips["provenance"].str.contains('"read_as": [', regex=False), "provenance"]
+        found |= {mark for provenance in marked for mark in json.loads(provenance).get("read_as", ())}
+        found |= {mark for mark, note in NOTED.items() if clips["reason"].str.contains(note, regex=False).any()}
+    return sorted(found)
+
+
+def unread_rows(clips: pd.DataFrame) -> pd.DataFrame:
+    """The rows of a clip table whose files may hold images or videos that were not read."""
+    return clips[clips["reason"].str.startswith(UNREAD) | clips["reason"].str.contains(FURTHER_IMAGES, regex=False)]
+
+
+def unread_keys(parts: Iterable[pd.DataFrame]) -> dict[str, Any]:
+    """The keys of a side on its files that may hold images and were not read; {} for none."""
+    files: list[tuple[str, str]] = []
+    n_unread = 0
+    n_containers = 0
+    n_arrays = 0
+    n_in_part = 0
+    for clips in parts:
+        rows = unread_rows(clips)
+        n_unread += len(rows)
+        for about, why in zip(map(json.loads, rows["provenance"]), rows["reason"]):
+            files.append((about.get("file", ""), why if why.startswith(UNREAD) else FURTHER_IMAGES))
+            n_containers += not {EMBEDDED_IMAGES, EVENT_FILES}.isdisjoint(about.get("read_as", ()))
+            n_arrays += not {UNREAD_ARRAYS, TIFF_PAGES}.isdisjoint(about.get("read_as", ()))
+            n_in_part += not why.startswith(UNREAD)
+        files = sorted(files)[:NAMED]
+    named = [{"file": file, "reason": why.removeprefix(f"{UNREAD}: ")} for file, why in files]
+    counts = {"n_unread": n_unread, "n_unread_containers": n_containers, "n_unread_arrays": n_arrays}
+    counts |= {"n_read_in_part": n_in_part} if n_in_part else {}
+    return counts | {"unread": named} if files else {}

@@ -1,0 +1,21 @@
+"""Recognize an audit that compared nothing, which no script may take for a result. Standard library only."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from ..._compat.formats import current_verdict
+
+
+def nothing_compared(verdict: dict, prompted: Collection[str] = ()) -> str:
+    """Why an audit compared nothing at all; '' if some model was compared. `prompted` are the models that generate here."""
+    why = []
+    verdict = current_verdict(verdict)
+    for name, model in verdict["models"].items():
+        if model["training"] and not model["training"]["n_compared"]:
+            why.append(f"{name}: no training item could be read")
+        elif model["n_failed"] >= model["n_prompts"]:
+            noise = name in prompted and "is noise" in model["content"]["reason"]
+            hint = ". Try more steps, or the scheduler DDIMScheduler (--steps, --sampler)" if noise else ""
+            why.append(f"{name}: no sample is usable{hint}")
+    return "; ".join(why) if len(why) == len(verdict["models"]) else ""

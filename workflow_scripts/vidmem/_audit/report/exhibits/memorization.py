@@ -1,0 +1,236 @@
+"""Memorization across models: table 2, shares by planted copies, every training clip, and figures 6 and 9."""
+
+from __future__ import annotations
+
+import textwrap
+from collections.abc import Collection, Mapping
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+import matplotlib.pyplot as plt
+import numpy as np
+import pandas as pd
+
+from ...._base.text import as_stated, some
+from ...._config.coverage import has_only_pairs
+from ...._metrics.registry import KINDS, metric_of
+from ...decide.table import scored_rows
+from ...pipeline.decide import FINDINGS, findings_of
+from ...pipeline.duplicate_groups import groups_of
+from ...search.scores import VerdictRule
+from ..clip_rows import save_training_clips
+from ..match_rows import matches_table
+from ..phrases import ONLY_PAIRS
+from ..rate_tables import HELD_OUT, copies_rows, shares
+from ..searched_part import part_warnings
+from ..training_to_fix import LOOK_AT_IT, clips_to_fix
+from ..version_rows import versions_table
+from .catalogue import checkpoints_of
+from .figures import PALETTE, STYLE, empty_figure, hollow_note, legend_below, plain_text, points, say_nothing
+from .run import Run
+from .score_distributions import scores_figure
+from .table_files import NOTHING, ROWS, Exhibit, counted, cut_exhibit, level_words, number, percent, without_gaps
+from .table_words import duplication
+
+COPIES = ["model", "data", "copies", "n", "content_share", "low", "high", "mean_own_gsscd"]
+
+
+def make(run: Run) -> None:
+    """Make the tables and figures of a run."""
+    whole, content = shares(run), VerdictRule.of(run.settings["content"])
+    n_samples = {}
+    if run.files(FINDINGS):  # programs for releases declare none
+        samples = {model: scored_rows(findings_of(run, f"generated-{model}"), "content") for model in run.models}
+        n_samples = {model: len(rows) for model, rows in samples.items()}
+        whole = _with_memorized(whole, samples)
+    sections = {kind: _with_threshold(run, run.settings[kind]) for kind in run.kinds}
+    unprompted = [name for name, about in run.models.items() if not about["prompted"]]
+    labelled = whole.assign(n_samples=whole["model"].map(n_samples), model=whole["model"].map(run.label_of))
+    printed = memorization_exhibit(labelled, sections, run.interval.level, [*map(run.label_of, unprompted)])
+    printed = replace(printed, note=" ".join([*part_warnings(run), printed.note]))
+    run.save_table("table2_memorization", whole, printed)
+    made = {model: (run.clips(f"generated-{model}"), run.scores(f"generated-{model}")) for model in run.models}
+    rows = [row for model, own in made.items() for row in copies_rows(model, *own, content, run.interval)]
+    copies = as_stated(pd.DataFrame(rows, columns=COPIES))
+    run.save_table("copies", copies)
+    if "tables/matches.csv" in run.outputs:  # programs for releases do not ask for it
+        matches = matches_table(run)
+        strongest = matches.dropna(subset="score").sort_values(["memorized", "flagged", "score"], ascending=False)
+        run.save_table("matches", matches, strongest)
+    if "tables/versions.csv" in run.outputs:
+        run.save_table("versions", versions_table(run))
+    found = save_training_clips(run, Path(run.made("tables/clips.csv")))
+    run.save_table("training_to_fix", _items_to_fix(run, found))
+    run.draw("fig6_score_distributions", lambda: scores_figure(run))
+    labels = [run.models[model]["label"] for model in copies["model"]]
+    run.draw("fig9_copies", lambda: copies_figure(copies.assign(label=labels), run.interval.level))
+    trainings = checkpoints_of(run.models)
+    units = sorted({"samples" if model in unprompted else "prompts" for models in trainings.values() for model in models})
+    run.draw("fig13_training_steps", lambda: training_figure(whole, trainings, " or ".join(units)))
+
+
+def _with_threshold(run: Run, section: Mapping) -> dict:
+    """A section of the configuration with the thresholds in force, in words. It may only have said to calibrate them."""
+    values = {corpus: run.thresholds(corpus)[section["metric"]] for corpus in run.corpora}
+    words = {corpus: f"{value:.3g}" for corpus, value in values.items() if pd.notna(value)}
+    named = {*words.values()} if len({*words.values()}) == 1 else [f"{value} on {corpus}" for corpus, value in words.items()]
+    return {**section, "threshold": " and ".join(named) or "none"}
+
+
+def _with_memorized(table: pd.DataFrame, samples: Mapping[str, pd.DataFrame]) -> pd.DataFrame:
+    """Table 2 with the rates of memorized samples and of verified copies, in the rows on all prompts of a model."""
+    models = table["model"].where(table["kind"] == "all")
+    for column in ("memorized", "verified"):
+        rates = {model: rows[column].mean() for model, rows in samples.items()}
+        table = table.assign(**{f"{column}_rate": models.map(rates).astype(float)})
+    return as_stated(table)
+
+
+def _items_to_fix(run: Run, training: pd.DataFrame) -> pd.DataFrame:
+    """The advice on the memorized training items. Their versions count as duplicates."""
+    highest: dict[tuple[str, str], float] = {}
+    for corpus in run.corpora:
+        real = findings_of(run, f"corpus-{corpus}")
+        highest |= {(corpus, kind): scores.max() for kind in KINDS if len(scores := scored_rows(real, kind)["score"])}
+    memorized = clips_to_fix(training, pd.DataFrame({"target": []}), highest)
+    groups = groups_of(run, memorized)
+    duplicates = pd.DataFrame({"target": memorized["clip_id"], "n_near_duplicate_clips": groups["size"].clip(lower=1) - 1})
+    advice = clips_to_fix(training, duplicates, highest).assign(group=groups["group"])
+    advice.loc[groups["size"] == 0, "reason"] += "; its duplicates were not searched"
+    for corpus in run.corpora:
+        rows = (advice["corpus"] == corpus) & advice["clip_id"].isin(run.sources(corpus).regularization)
+        advice.loc[rows, ["action", "reason"]] = LOOK_AT_IT, "it is a regularization image, perhaps of the base model"
+    return advice
+
+
+def memorization_exhibit(
+    table: pd.DataFrame, sections: Mapping[str, Mapping], level: float, unprompted: Collection[str] = ()
+) -> Exhibit:
+    """Table 2: a row for each model, for its held-out prompts, and for each baseline. Each says what its rates count.
+
+    Args:
+        table: rows of memorization_rows and real_rows. A column n_samples is the denominator of memorized_rate.
+        sections: kind of a verdict -> its section of the configuration.
+        level: level of the intervals.
+        unprompted: the models whose rates count samples.
+    """
+    k = sections["motion"].get("k", "k")
+    shown = table[table["kind"].isin(["all", "heldout", "training"])]
+    if "content_share_images" in shown and not shown["content_share_images"].any():  # as in a corpus of videos only
+        shown = shown.drop(columns="content_share_images")
+    rows = [_memorization_cells(row, sections, k, row["model"] in unprompted) for row in shown.to_dict("records")]
+    if len(rows) > ROWS:  # the baseline must not be cut off
+        rows.sort(key=lambda row: row["Model"] != "real items")
+    scored = {kind: section for kind, section in sections.items() if shown[f"{kind}_share"].notna().any()}
+    stated = [f"{metric_of(own['metric']).label.format(k=k)} {own['threshold']} for {kind}" for kind, own in scored.items()]
+    notes = [f"Flagged: the best score against the corpus reaches the threshold ({', '.join(stated) or 'no scores'})."]
+    notes += [ONLY_PAIRS] if has_only_pairs(sections["motion"]) else []
+    notes += ["By regions, frames that align are also flagged below the threshold."] if "regions" in scored else []
+    if {*shown["model"]} - {HELD_OUT, *unprompted}:
+        strict = " and ".join(kind for kind, section in scored.items() if section.get("samples") == "every")
+        notes += ["A prompt is flagged if one of its samples is" + (f"; by {strict}, all must be." if strict else ".")]
+    if (shown["kind"].eq("heldout") & shown["model"].ne(HELD_OUT)).any():
+        notes += ["A model's held-out prompts are among those of its first row."]
+    notes += ["Failed samples count as not flagged. Real items are matched like samples, and show the false-positive rate."]
+    if any(row["Memorized samples"] for row in rows):
+        notes += ["Memorized samples are verified copies, or are much closer to one training source than to the others."]
+    notes += [f"Parentheses: {level_words(level)}."]
+    caption = "Memorization across models."
+    why = "nothing has that score; a motion score needs moving videos on both sides"
+    cells = pd.DataFrame(rows).replace({NOTHING: None}).dropna(axis="columns", how="all")
+    return cut_exhibit(without_gaps(Exhibit(caption, " ".join(notes), cells), why, ["Corpus"]), "rows")
+
+
+def _memorization_cells(
+    row: Mapping[str, Any], kinds: Mapping[str, Mapping], k: int | str, is_unprompted: bool
+) -> dict[str, str]:
+    is_real = row["model"] == HELD_OUT
+    unit = "item" if is_real else "sample" if is_unprompted else "prompt"
+    split = {"all": "", "heldout": "held-out ", "training": "training "}[row["kind"]]
+    rates = {kind: percent(row[f"{kind}_share"], row[f"{kind}_low"], row[f"{kind}_high"]) for kind in kinds}
+    metrics = {kind: metric_of(section["metric"]).label.format(k=k) for kind, section in kinds.items()}
+    images = row.get("content_share_images", np.nan)
+    memorized = row.get("memorized_rate", np.nan) * row.get("n_samples", np.nan)
+    return {
+        "Model": "real items" if is_real else row["model"],
+        "Corpus": row["corpus"],
+        "Rates are of": some(row["n_prompts"], split + unit),
+        f"Content flagged by {metrics['content']}": rates.pop("content"),
+        "Flagged for a training image": percent(images) if pd.notna(images) else "",
+        **{f"{kind.capitalize()} flagged by {metrics[kind]}": rate for kind, rate in rates.items()},
+        "Mean best GSSCD": number(row["mean_top_gsscd"]),
+        f"Mean best OFS-{k}": number(row["mean_top_ofs"]),
+        "Memorized samples": "" if pd.isna(memorized) else counted(memorized, row["n_samples"]),
+    }
+
+
+def training_figure(table: pd.DataFrame, trainings: Mapping[str, Mapping[str, int]], unit: str = "prompts") -> plt.Figure:
+    """Share of prompts that replay training data against the steps of the training, for pictures and for movement.
+
+    Args:
+        table: Table 2.
+        trainings: see checkpoints_of.
+        unit: what the rates count.
+    """
+    whole = table[table["kind"] == "all"].set_index("model")
+    with plt.rc_context(STYLE):
+        figure, axes = plt.subplots(1, 2, figsize=(8.4, 3.2), sharey=True)
+        for axis, (kind, title) in zip(axes, (("content", "content"), ("motion", "motion"))):
+            for place, (name, steps) in enumerate(trainings.items()):
+                own = whole.loc[sorted(steps, key=lambda model: steps[model])]
+                share = own[f"{kind}_share"]
+                error = np.clip([share - own[f"{kind}_low"], own[f"{kind}_high"] - share], 0, None)
+                style: dict[str, Any] = {
+                    "color": PALETTE[place % 10],
+                    "marker": "osv^D"[place % 5],
+                    "label": plain_text(name, 34),
+                }
+                points(axis, [steps[model] for model in own.index], share, own["n_prompts"], error, **style)
+            axis.set(ylim=(-0.03, 1.03), xlabel="training steps", title=title)
+            if all(whole.loc[[*steps], f"{kind}_share"].isna().all() for steps in trainings.values()):
+                say_nothing(axis, "not defined for these models")
+        axes[0].set_ylabel(f"fraction of {unit} flagged")
+        figure.tight_layout()
+        legend_below(figure)
+        return figure
+
+
+def copies_figure(table: pd.DataFrame, level: float = 0.95) -> plt.Figure:
+    """Share of prompts that replay their own training clip, and the mean score, against planted copies.
+
+    Args:
+        table: table of the rows that copies_rows returns. A column label names the models.
+        level: level of the intervals.
+    """
+    with plt.rc_context(STYLE):
+        if not len(table):
+            return empty_figure("Memorization against duplication", "no model was prompted with captions of the corpus")
+        figure, axes = plt.subplots(1, 2, figsize=(8.4, 3.2))
+        counts = sorted(set(table["copies"]))
+        groups = table.sort_values("copies").groupby(["model", "data"], sort=True)
+        for place, ((model, data), group) in enumerate(groups):
+            shift = 0.3 * ((place + 0.5) / len(groups) - 0.5)  # so that the error bars do not cover each other
+            positions = [counts.index(copies) + shift for copies in group["copies"]]
+            error = np.clip([group["content_share"] - group["low"], group["high"] - group["content_share"]], 0, None)
+            label = f"{plain_text(group.iloc[0].get('label', model), 40)}, {data}s"
+            style: dict[str, Any] = {"color": PALETTE[place % 10], "marker": "osv^D"[place % 5], "label": label}
+            points(axes[0], positions, group["content_share"], group["n"], error, **style)
+            points(axes[1], positions, group["mean_own_gsscd"], group["n"], **style)
+        axes[0].set_title(f"Error bars: {level_words(level)}")
+        labels = [duplication(copies) for copies in counts]
+        for axis, label in zip(
+            axes, ("fraction of prompts flagged for their captioned item", "mean GSSCD of a prompt to its captioned item")
+        ):
+            axis.set(
+                xticks=range(len(counts)),
+                xticklabels=labels,
+                ylim=(-0.03, 1.03),
+                xlabel=f"copies in training{hollow_note(table['n'])}",
+            )
+            axis.set_ylabel(textwrap.fill(label, 28))
+        if table["mean_own_gsscd"].isna().all():
+            say_nothing(axes[1], "mean GSSCD: no sample could be compared with its captioned item")
+        figure.tight_layout()
+        legend_below(figure)
+        return figure

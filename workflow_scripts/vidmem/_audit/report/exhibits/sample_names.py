@@ -1,0 +1,86 @@
+"""What the pages call a sample that vidmem generated: its prompt and its seed. Stored tables keep its id.
+
+A supplied sample is called by its file. So the functions here put the name where the page would read that file.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+from copy import deepcopy
+from typing import Any
+
+import pandas as pd
+
+from ...._base.text import on_one_line
+from ...._metrics.registry import KINDS
+from ..notes import SAMPLE_LISTS
+from .run import Run
+
+PROMPT_LETTERS = 60
+"""Longest part of a prompt in a name. The viewer and the table of samples show all of it beside the name."""
+
+SampleNames = Mapping[tuple[str, str], str]
+"""Model and id of a sample -> its name, which is untrusted text."""
+
+
+def sample_name(prompt: str, seed: int) -> str:
+    """The name of a generated sample; '' if it has neither a prompt nor a seed. A prompt that was left out has the seed -1.
+
+    >>> sample_name("a red" + chr(10) + "ball", 7), sample_name("", 7), sample_name("a ball", -1)
+    ('“a red ball”, seed 7', 'seed 7', '“a ball”')
+    """
+    words = on_one_line(prompt, PROMPT_LETTERS)
+    parts = [f"“{words}”" if words else "", f"seed {seed}" if seed >= 0 else ""]
+    return ", ".join(filter(None, parts))
+
+
+def sample_names(run: Run) -> SampleNames:
+    """The names of all samples of a run that were generated here."""
+    names = {}
+    for model, about in run.models.items():
+        for clip in run.clips(f"generated-{model}").itertuples():
+            is_supplied = json.loads(clip.provenance).get("kind") == "files"
+            if not is_supplied and (name := sample_name(clip.caption if about["prompted"] else "", clip.seed)):
+                names[model, clip.clip_id] = name
+    return names
+
+
+def with_names(table: pd.DataFrame, names: SampleNames, model: str, sample: str, file: str) -> pd.DataFrame:
+    """A table with names in its column `file`. Its columns `model` and `sample` say which sample a row is about."""
+    keys = zip(table[model].astype(str), table[sample])
+    return table.assign(**{file: [names.get(key, stored) for key, stored in zip(keys, table[file])]})
+
+
+def training_with_names(training: pd.DataFrame, names: SampleNames) -> pd.DataFrame:
+    """The table of training_rows with names, also in the sentences of its column `answer`."""
+    for kind in KINDS:
+        training = with_names(training, names, f"{kind}_model", f"{kind}_generated", f"{kind}_generated_file")
+    kinds = [kind for kind in (*KINDS, "regions") if f"{kind}_generated" in training]
+
+    def answer(row: Mapping[str, Any]) -> str:
+        keys = [(str(row[f"{kind}_model"]), row[f"{kind}_generated"]) for kind in kinds]
+        by_id = {key[1]: names[key] for key in keys if key in names}
+        # Word by word, because a prompt may hold the id of another sample.
+        return " ".join(by_id.get(word, word) for word in row["answer"].split(" "))
+
+    return training.assign(answer=[*map(answer, training.to_dict("records"))])
+
+
+def found_with_names(found: pd.DataFrame, names: SampleNames) -> pd.DataFrame:
+    """The rows of found_rows with names in place of the ids of generated samples."""
+    by_set = {(f"generated-{model}", clip_id): name for (model, clip_id), name in names.items()}
+    return with_names(found, by_set, "set", "clip_id", "clip_id")
+
+
+def verdict_with_names(verdict: Mapping[str, Any], names: SampleNames) -> dict[str, Any]:
+    """A copy of a verdict with names in the matches and the changed decisions that the page tells of."""
+    named = deepcopy(dict(verdict))
+    for model, about in named["models"].items():
+        memorized = about.get("content", {}).get("memorized", {})
+        for part in (*map(about.get, (*KINDS, "regions")), *map(memorized.get, SAMPLE_LISTS)):
+            for match in (part or {}).get("worst", ()):
+                match["generated"] = names.get((model, match["generated"]), match["generated"])
+        for change in about.get("reviewed", {}).get("changed", ()):
+            change["generated_file"] = names.get((model, change["generated_file"]), change["generated_file"])
+    return named

@@ -1,0 +1,65 @@
+"""The keys of a verdict that name the images which were held out or left out because of their names."""
+
+from __future__ import annotations
+
+import json
+import posixpath
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Any
+
+import pandas as pd
+
+from ..._base.machine.faults import suppress_file_faults
+from ..._datasets.items.places import array_name
+from ..._datasets.roles.reasons import BY_MARK, HIDDEN, NAMED_ARRAYS, OTHER_SIDE, TEST_ARRAYS, reason_of
+from ..._datasets.samples.listing import left_out_items
+from ...errors import VidmemError
+from .covered_videos import NAMED
+
+_Entry = tuple[str, str, Sequence[str]]
+"""The name, the problem and the marks of a listed item."""
+
+
+def left_out_of_training(parts: Iterable[pd.DataFrame]) -> dict[str, Any]:
+    """`held_out_arrays`, `left_out_arrays` and `left_out`, from the parts of a corpus's clip table. An empty key is absent."""
+
+    def entries(clips: pd.DataFrame) -> Iterator[_Entry]:
+        is_marked = clips["provenance"].str.contains("|".join(f'"{mark}"' for mark in BY_MARK))
+        for row in clips[is_marked | clips["reason"].str.startswith((OTHER_SIDE, HIDDEN))].itertuples():
+            about = json.loads(row.provenance)
+            if row.split != "heldout" or TEST_ARRAYS in about.get("read_as", ()):
+                yield about.get("file", ""), row.reason, about.get("read_as", ())
+
+    return _keys(entry for clips in parts for entry in entries(clips))
+
+
+def left_out_of_samples(name: str, model: Mapping[str, Any], samples: pd.DataFrame) -> dict[str, Any]:
+    """The same for a model. Its clip table has no rows for what is left out, so its folder is listed again."""
+    has_arrays = samples["provenance"].str.contains(f'"{NAMED_ARRAYS}"', regex=False).any()
+    keys: dict[str, Any] = {"left_out_arrays": []} if has_arrays else {}
+    if model["kind"] == "files":
+        with suppress_file_faults(VidmemError, OSError):  # the folder is gone
+            keys |= _keys((item.name, item.problem, item.read_as) for item in left_out_items(name, dict(model)))
+    return keys
+
+
+def _keys(entries: Iterable[_Entry]) -> dict[str, Any]:
+    arrays = defaultdict[str, set[str]](set)
+    others = defaultdict[str, list[str]](list)
+    for name, problem, marks in entries:
+        if TEST_ARRAYS in marks:
+            arrays["held_out_arrays"].add(array_name(name))
+        elif problem.startswith(OTHER_SIDE) and NAMED_ARRAYS in marks:
+            arrays["left_out_arrays"].add(array_name(name))
+        elif (reason := reason_of(problem, marks)).is_named:
+            others[reason.words].append(name)
+    left_out = [{"reason": words, "n": len(names), "files": _examples(names)} for words, names in sorted(others.items())]
+    return {key: sorted(names)[:NAMED] for key, names in sorted(arrays.items())} | ({"left_out": left_out} if left_out else {})
+
+
+def _examples(names: Iterable[str]) -> list[str]:
+    """The first file of each folder, and then the others."""
+    ordered = sorted(names)
+    firsts = {posixpath.dirname(name): name for name in reversed(ordered)}
+    return [*dict.fromkeys([*sorted(firsts.values()), *ordered])][:NAMED]

@@ -1,0 +1,50 @@
+"""Numbers in the names of samples that may be steps but were not read: the key `possible_steps` of a verdict."""
+
+from __future__ import annotations
+
+import json
+import os
+from collections.abc import Mapping
+from typing import Any
+
+import pandas as pd
+
+from ..._base.clip_table import usable
+from ..._base.machine.system import as_typed
+from ..._datasets.items.places import numbered
+from ..._datasets.samples.provenance import file_of
+from ..._datasets.trainers.possible_steps import possible_steps
+from ..._datasets.trainers.sample_names import AUTO
+
+
+def possible_steps_key(clips: pd.DataFrame, setting: str, model: Mapping[str, Any]) -> dict[str, Any]:
+    """The key `possible_steps`; {} if the user has stated a setting, or if most samples have a step.
+
+    Args:
+        clips: the clip table of the samples.
+        model: the verdict on them.
+    """
+    clips = usable(clips)
+    with_steps = [*model.get("checkpoints", ()), *(run["abandoned"] for run in model.get("training_runs", ()))]
+    if setting != AUTO or 2 * sum(part["samples"] for part in with_steps) >= len(clips):
+        return {}
+    frames = _joined_images(clips)
+    found = possible_steps(frames or [*filter(None, map(file_of, clips["provenance"]))])
+    if not found:
+        return {}
+    options = [f"--sample-names={found.template}"] if found.template.startswith("-") else ["--sample-names", found.template]
+    if frames:
+        options += ["--sequences", "never"]
+    return {"possible_steps": found._asdict() | {"options": as_typed(options)}}
+
+
+def _joined_images(clips: pd.DataFrame) -> list[str]:
+    """Names like those of the images, if all were read as one video. The samples of one seed change as slowly as frames."""
+    about = json.loads(clips["provenance"].iloc[0])
+    if len(clips) > 1 or "frames" not in about.get("read_as", ()):
+        return []
+    first_file = os.path.basename(about.get("recording", {}).get("file", ""))
+    if not (found := numbered(first_file)):
+        return []
+    (before, after), first = found
+    return [f"{before}{number}{after}" for number in range(first, first + 3)]

@@ -1,0 +1,178 @@
+"""The verdict of an audit: the answers on every model with their rates, thresholds and worst matches, and the provenance."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable, Mapping
+from pathlib import Path
+from typing import Any
+
+import pandas as pd
+
+from ... import __version__
+from ..._base.code_location import code_commit
+from ..._base.identity import hash_text
+from ..._compat.formats import KNOWN
+from ..._config.audit import CALIBRATED, is_prompted
+from ..._config.schema import read_yaml
+from ..._datasets.trainers.sample_names import names_setting
+from ..._metrics.registry import KINDS, REGIONS
+from ..._weights.pinned import weights_in
+from ...errors import VidmemError
+from ..decide.results import Results
+from ..decide.review import listed_decisions
+from ..pipeline.decide import findings_of, matched_clips
+from .calibrated_thresholds import calibrated_thresholds
+from .checkpoints import add_checkpoints
+from .corpus_counts import counts_of
+from .coverage import add_reading, coverage_of
+from .digests import CorpusDigests
+from .match_rows import names_part
+from .model_verdict import ModelResults, model_verdict
+from .motion_recall import recall_keys
+from .notes import notes_on
+from .outcome import outcome_of
+from .rate_tables import shares
+from .sample_quality import doubts_of, shared_matches
+from .summary import comparison_of, summary_lines
+from .unread_steps import possible_steps_key
+from .value_ranges import levels_key
+from .verdict_keys import reviewed_key
+
+
+def verdict_of(run: Results) -> dict:
+    """The verdict of a run, whose settings are its whole configuration."""
+    scores = [run.scores(f"generated-{name}") for name in run.models]
+    digests = CorpusDigests(clips for corpus in run.corpora for clips in run.clip_shards(f"corpus-{corpus}").each())
+    not_done = run.parts("detection/tables/not_done.parquet")
+    verdict = with_provenance(models_of(run), run.settings, scores, digests.sha256, not_done)
+    verdict["provenance"]["corpus"] = digests.identity(run.settings)
+    return verdict
+
+
+def models_of(run: Results) -> dict[str, dict]:
+    """The verdict on each model of a run."""
+    stated = [run.settings[kind]["metric"] for kind in KINDS if run.settings[kind]["threshold"] != CALIBRATED]
+    calibrated = {corpus: calibrated_thresholds(run, corpus, stated) for corpus in run.corpora}
+    table2 = shares(run)
+    calibrated_table2 = shares(run, calibrated) if any(calibrated.values()) else None
+    files = {Path(path).stem: json.loads(Path(path).read_text(encoding="utf-8")) for path in run.files("models/*.json")}
+    doubts, shared = doubts_of(run), shared_matches(run)
+    n_decisions = len(listed_decisions(run.settings["labels"]["file"]))
+    named = {corpus: _named_clips(run, corpus) for corpus in run.corpora}
+    models = {}
+    for name, about in run.models.items():
+        samples, corpus = f"generated-{name}", about["corpus"]
+        results = ModelResults(
+            name=name,
+            config=run.settings,
+            clips=run.clips(samples),
+            training=named[corpus],
+            counts=counts_of(run, corpus),
+            findings=findings_of(run, samples),
+            real_findings=findings_of(run, f"corpus-{corpus}"),
+            is_verified=bool(run.files(f"verified/{samples}/*.parquet")),
+            scores=run.scores(samples),
+            shares=table2,
+            regions=run.parts(f"regions/{samples}/*.parquet") if REGIONS in run.kinds else None,
+            coverage=coverage_of(run, name),
+            doubt=doubts[name],
+            in_force=run.in_force[corpus],
+            calibrated=calibrated[corpus],
+            calibrated_shares=calibrated_table2,
+            sources=run.matched_sources(name),
+            calibration=run.scores(f"calibration-{corpus}"),
+        )
+        model = models[name] = model_verdict(results, files.get(name)) | shared_key(*shared[name])
+        add_reading(model, run, name)
+        model["motion"] |= recall_keys(run, model)
+        model |= names_part(run, name, model) | _wrong_samples_key(run, name) | levels_key(run, name)
+        model |= _prompt_choice_key(run.settings["models"][name])
+        add_checkpoints(model, run, name)
+        model |= possible_steps_key(results.clips, names_setting(run.settings), model)
+        if n_decisions:
+            model |= reviewed_key(results.findings, n_decisions, results.samples_by_id, results.training_by_id)
+    if any(model.get("reviewed", {}).get("n") for model in models.values()):  # else each says that the file is of other clips
+        for model in (model for model in models.values() if not model["reviewed"]["n"]):
+            del model["reviewed"]
+    return models
+
+
+def _named_clips(run: Results, corpus: str) -> pd.DataFrame:
+    """The rows of a corpus that a verdict may name: the matches of samples, and the real items that are copies."""
+    real = findings_of(run, f"corpus-{corpus}")
+    copies = real[real["verified"]]
+    return run.clip_shards(f"corpus-{corpus}").rows(
+        {*matched_clips(run, corpus)["clip_id"], *copies["sample"], *copies["source"]}
+    )
+
+
+def shared_key(several: int, matching: int) -> dict[str, Any]:
+    """How many samples match several training items at once, where most matching samples do; else {}."""
+    return {"shared": {"n": several, "of": matching}} if 2 * several > matching else {}
+
+
+def _prompt_choice_key(settings: dict[str, Any]) -> dict[str, Any]:
+    """`prompt_choice`: the order by which vidmem chose a model's prompts; {} if it chose none."""
+    if settings["kind"] != "diffusers" or not is_prompted(settings):
+        return {}
+    prompts = settings["prompts"]
+    if prompts["file"] and not prompts["limit"]:
+        return {}
+    return {"prompt_choice": {"rank": "file" if prompts["file"] else prompts["rank"]}}
+
+
+def _why_wrong(run: Results, name: str) -> str:
+    if run.settings["models"][name]["kind"] != "diffusers":
+        return ""
+    from ..._compat.wrong_models import why_wrong
+
+    return why_wrong(run.settings, name, run.root)
+
+
+def _wrong_samples_key(run: Results, name: str) -> dict[str, str]:
+    why = _why_wrong(run, name)
+    return {"wrong_samples": f"Its samples are of an earlier version, and must be generated again: {why}."} if why else {}
+
+
+def with_provenance(
+    models: Mapping[str, dict],
+    config: Mapping[str, Any],
+    scores: Iterable[pd.DataFrame],
+    corpus_sha256: str,
+    not_done: pd.DataFrame,
+) -> dict:
+    """The whole verdict, from those on its models."""
+    level = config["interval"]["level"]
+    computed_by = sorted({preset for table in scores for preset in table["preset"]} - {""})
+    for model in models.values():
+        notes = notes_on(model)
+        model["notes"] = [note.text for note in notes]
+        model["note_data"] = [note._asdict() for note in notes]
+    return {
+        "format": KNOWN["verdict"],
+        "run": config["run"],
+        "outcome": outcome_of(models),
+        "summary": summary_lines(list(models.values()), level),
+        "compared": comparison_of(list(models.values()), level),
+        "answer": config["answer"],
+        "models": dict(models),
+        "not_done": not_done.to_dict("records"),
+        "provenance": {
+            "vidmem": __version__,
+            "commit": code_commit(Path(__file__).parent),
+            "seed": config["seed"],
+            "config_sha256": hash_text(json.dumps(config, sort_keys=True)),
+            "corpus_sha256": corpus_sha256,
+            "computed_by": computed_by,
+            "weights": weights_in(computed_by),
+        },
+    }
+
+
+def check_verdict(verdict: dict, schema: Path | str) -> None:
+    """Raise VidmemError if the verdict does not fit its JSON Schema."""
+    from jsonschema import Draft202012Validator
+
+    for error in Draft202012Validator(read_yaml(Path(schema))).iter_errors(verdict):
+        raise VidmemError(error.message, error.instance, "verdict." + ".".join(map(str, error.absolute_path)))

@@ -1,0 +1,364 @@
+"""Invert items with one model: a score for each, against the scores of held-out items."""
+
+from __future__ import annotations
+
+import math
+import sys
+import tempfile
+import time
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import AbstractContextManager, nullcontext, suppress
+from dataclasses import dataclass, replace
+from inspect import signature
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+import torch
+from tqdm import tqdm
+
+from ..._api.calls import has_gpu
+from ..._api.python_objects import is_path
+from ..._audit.extract.descriptors import PRESETS, layout_weights_of
+from ..._base.hashes import hash_file, hash_frames
+from ..._base.identity import hash_text
+from ..._base.levels import keys_of_side
+from ..._base.machine.devices import Device
+from ..._base.machine.faults import naming_machine_faults
+from ..._base.store import save_json
+from ..._base.text import some
+from ..._compat.conversions import read_object
+from ..._compat.earlier_inversions import earlier_test_note
+from ..._compat.parameters import checkpoint_recipe
+from ..._config.audit import RECIPES, inversion_keys, sscd_weights
+from ..._models.borrowing import borrowed
+from ..._models.generation.limits import needs_caption
+from ..._models.modular.classic_form import classic_view
+from ..._models.named_function import call_function, split_name
+from ..._models.networks.precision import networks_of, swaps_weights
+from ..._models.signatures import call_of
+from ..._video.frames import fit_frames
+from ..._weights.fetch import user_weights
+from ..._weights.pinned import origin_of, weights_hash
+from ..._workflow.loading.choice import stated_loading
+from ...errors import VidmemError
+from ..method.adapters import InvertibleModel
+from ..method.engine import Inverter, Target
+from ..method.inputs import load_describer, model_around
+from ..method.replicas import Describe, ReplicaJudge
+from ..planning.cost import InversionCost
+from ..summary import InvertedItem, inversion_table, item_name, sampler_lines, score_text
+from .items import read_items, side_of
+from .models import (
+    check_saved,
+    digest_of_function,
+    digest_of_record,
+    fetch_and_load,
+    label_of,
+    label_of_loaded,
+    loaded_entry,
+    saved_cost,
+    saved_entry,
+)
+from .options import Options
+from .result import InversionResult, save_result
+from .settings import Settings, settings_of
+from .store import Store
+
+LOADING = "loading.json"
+"""File with the number format of the inversions in a folder."""
+SHOWN_FRAMES, SHOWN_SIDE = 3, 192
+"""Frames of each video that the page shows, and their longest side in pixels."""
+
+
+@dataclass(frozen=True)
+class Prepared:
+    """An inversion that is checked and has not begun.
+
+    Attributes:
+        label: the model in words.
+        pipeline: the caller's pipeline; None if a saved one is to be loaded.
+        folder: the JSON files of the saved pipeline.
+        digest: for a pipeline that a named function has returned, the hash of its code and its weights.
+    """
+
+    label: str
+    options: Options
+    settings: Settings
+    pipeline: Any
+    folder: Path | None
+    digest: str | None = None
+
+    def cost(self, device: str) -> InversionCost | None:
+        """The cost of one item on 'cpu' or 'cuda'; None if the model is loaded already, or its files do not tell."""
+        if self.folder is None:
+            return None
+        return saved_cost(self.settings.inversion, self.folder, device, stated_loading(vars(self.options)))
+
+    def lines(self, costs: Sequence[InversionCost]) -> list[str]:
+        """What is about to be inverted, what that costs, and what was chosen for the user."""
+        settings, (height, width) = self.settings, self.settings.inversion["size"]
+        count, frames = len(settings.usable), some(settings.inversion["frames"], "frame")
+        lines = [
+            f"{self.label}: {some(count, 'item')} of {frames} at {height}x{width}, in at most {settings.plan.steps} steps each."
+        ]
+        if not (self.options.size and (self.options.frames or settings.inversion["frames"] == 1)):
+            lines.append("If your training had another size or length, give it with --size and --frames.")
+        return [*lines, *(line for cost in costs for line in cost.lines(count)), *settings.notes]
+
+
+def invert(
+    items: Any,
+    model: Any,
+    held_out: Any = None,
+    *,
+    adapter: Path | str | Sequence[Path | str] | None = None,
+    size: tuple[int, int] | None = None,
+    frames: int | None = None,
+    fps: float | None = None,
+    guidance: float | None = None,
+    steps: int | None = None,
+    sampler: str | None = None,
+    arguments: Mapping[str, Any] | None = None,
+    max_steps: int | None = None,
+    mode: str | None = None,
+    preset: str | None = None,
+    plan: Mapping[str, Any] | None = None,
+    seed: int = 0,
+    dtype: str | None = None,
+    device: str = "auto",
+    offload: str | None = "none",
+    descriptors: str | None = None,
+    weights: Path | str | None = None,
+    out: Path | str | None = None,
+    progress: bool = True,
+    levels: Any = None,
+) -> InversionResult:
+    """Measure how strongly a model has memorized each item, by InvMM (Ma et al. 2405.05846).
+
+    The score is the distance from the prior of a distribution of initial noise from which the model replicates the item.
+    A low score means strong memorization. A video's first frames are inverted, cropped to the model's aspect ratio.
+
+    Args:
+        items: images or videos, in any form that `scan` takes as training data. A .txt beside a file is its caption.
+        model: a saved diffusers pipeline, as a folder or a repository of the hub; or a loaded one, which stays as it is,
+            such as one of `wrap`; or a Python file and its function that returns one, as --model takes them.
+        held_out: items of the same kind that the model never saw. Their scores are the baseline.
+        adapter: a LoRA or another adapter of a saved model, or several.
+        size, frames, fps: (height, width) in pixels, length and rate in Hz of what is inverted. By default the model's own.
+            Use those of the training: a model memorizes an item as it has seen it.
+        guidance: scale at which the model samples, by default its own. A test passes at this scale, or without guidance.
+        steps: denoising steps of a sample in a test; by default the model's own, but at most 20.
+        sampler: a scheduler class of diffusers in place of the saved one.
+        arguments: further arguments of the pipeline's call.
+        max_steps: optimization steps after which an item counts as not replicated; 200 by default.
+        mode: how the model is conditioned: 'caption', or 'empty' if an item has no caption.
+            docs/reference/methods/inversion.md has further modes.
+        preset, plan: hyperparameters, and changes of them such as ``{"batch": 8}``. The default preset is 'general'.
+        seed: seed of the optimization.
+        dtype: number format of a saved model's weights. By default bfloat16 where float32 would be too large or too slow.
+        device: 'auto', 'cpu' or 'cuda', for a saved model.
+        offload: 'model' keeps one network of a saved model on the GPU at a time, and 'sequential' one block of its denoiser.
+            None takes the least that fits. A loaded pipeline keeps its own offload, and its weights in fp8.
+        descriptors, weights: the preset of SSCD that compares samples with items, and its weights; see `compare`.
+        out: folder for invmm.csv, invmm.json and invmm.html. With a saved model, a second call resumes the first.
+        progress: whether the estimate, a progress bar and a line for each finished item are shown.
+        levels: black and white of arrays, or their mean and std; see `compare`.
+
+    Raises:
+        VidmemError: a wrong argument, no item that can be inverted, or a model that cannot be served. The message says why.
+    """
+    adapters: Any = [adapter] if is_path(adapter) else adapter or ()
+    options = Options(
+        adapters=adapters, size=size, frames=frames, fps=fps, guidance=guidance, steps=steps, sampler=sampler,
+        arguments=arguments, mode=mode, preset=preset, plan=plan, seed=seed, dtype=dtype, device=device,
+        offload=offload, max_steps=max_steps, descriptors=descriptors, weights=weights, progress=progress, levels=levels,
+    )  # fmt: skip
+    with tempfile.TemporaryDirectory(prefix="vidmem-", ignore_cleanup_errors=True) as scratch, naming_machine_faults():
+        folder = Path(scratch) if out is None else Path(out)
+        result = run(prepare(items, model, held_out, options, Path(scratch)), folder)
+    return result if out is None else save_result(result, folder)
+
+
+def prepare(items: Any, model: Any, held_out: Any, options: Options, scratch: Path) -> Prepared:
+    """Check all that can be checked without the weights of a model. See `invert` for the arguments and the errors.
+
+    Args:
+        scratch: folder for items that are in memory.
+    """
+    given = {"training": items} | ({} if held_out is None else {"held-out": held_out})
+    sides = {
+        name: side_of(value, scratch / name) | keys_of_side({"levels": options.levels}, name) for name, value in given.items()
+    }
+    named = split_name(model) if is_path(model) else None
+    if named or not is_path(model):
+        label = f"{Path(named[0]).stem}-{named[1]}" if named else ""
+        model = classic_view(call_function(Path(named[0]), named[1]) if named else model)
+        entry = loaded_entry(model, options)
+        if needs_caption(model):
+            options = replace(options, mode=options.mode or "caption")
+        settings = settings_of(sides, entry, None, "prompt" in signature(type(model).__call__).parameters, options)
+        digest = digest_of_function(Path(named[0]), named[1], model) if named else None
+        return Prepared(label or label_of_loaded(model), options, settings, model, None, digest)
+    entry, folder = saved_entry(model, options)
+    settings = settings_of(sides, entry, folder, "prompt" in (call_of(entry["pipeline"]) or {"prompt"}), options)
+    check_saved(settings.inversion, folder, options.dtype)
+    return Prepared(label_of(model, options.adapters), options, settings, None, folder)
+
+
+def run(prepared: Prepared, folder: Path) -> InversionResult:
+    """Load the model and invert all items. `folder` keeps what a later run needs to go on."""
+    prepared = with_stored_dtype(prepared, folder)
+    settings, options = prepared.settings, prepared.options
+    device = "cuda" if has_gpu(options.device) else "cpu"
+    if options.offloads and device == "cpu":
+        raise VidmemError("a GPU to offload from", "none", "the option offload", "leave it out; --estimate needs no GPU")
+    cost = prepared.cost(device)
+    if options.progress:
+        print(*prepared.lines([cost] if cost else []), sep="\n", file=sys.stderr)
+        if cost:
+            print(cost.line(prepared.label), file=sys.stderr)
+    inversion = settings.inversion | {"dtype": options.dtype or "float32"}
+    if cost:
+        inversion |= {"dtype": cost.dtype, "offload": cost.offload}
+    weights = weights_for(folder, sscd_weights(inversion["descriptor"]), options.weights)
+    describe = load_describer(str(weights), inversion["descriptor"], torch.get_num_threads())
+    if prepared.digest and not any(map(swaps_weights, networks_of(prepared.pipeline).values())):  # nobody else holds it
+        prepared.pipeline.to(device)
+    lent: AbstractContextManager = nullcontext() if prepared.pipeline is None else borrowed(prepared.pipeline)
+    with lent, torch.inference_mode(False), torch.enable_grad():
+        if prepared.pipeline is None:
+            model = fetch_and_load(inversion, Device(device), folder / "model.json")
+            save_json(folder / LOADING, {"dtype": inversion["dtype"]})
+            files = [hash_file(path) for path in (folder / "model.json", weights)]
+            digest: str | None = digest_of_record(folder / "model.json")
+        else:
+            model, digest = model_around(prepared.pipeline, inversion), prepared.digest
+            files = [digest or "", hash_file(weights)]
+        identity = hash_text(files, inversion_keys(inversion), checkpoint_recipe(RECIPES["invert_images"]))
+        # The weights of the caller's own pipeline may change between two calls, so nothing of it is kept.
+        store = Store(folder / "inversions", identity) if digest else Store(None, "")
+        items = (model.as_drawn(frames) for _, frames, reason in read_items(settings.corpus, settings.items) if not reason)
+        judge = ReplicaJudge(describe, items, layout_weights_of(PRESETS[inversion["descriptor"]], weights))
+        inverter = Inverter(model, settings.plan, describe, options.seed, slots=1, judge=judge)
+        sampler = store.sampler_of(inverter, _targets(inverter, settings))
+        notes = [*settings.notes, *[earlier_test_note(folder / "inversions")] * (inverter.plan != settings.plan)]
+        if options.progress:
+            for line in (*notes[len(settings.notes) :], *sampler_lines(sampler._asdict())):
+                print(line, file=sys.stderr)
+        found = list(_inverted(inverter, settings, store, sampler.is_alike, options.progress))
+    about = _about(prepared.label, digest, settings, inverter, options.seed)
+    about |= {"weights": origin_of(weights_hash(weights)), "sampler": sampler.used}
+    return InversionResult.of_items(inversion_table(found, sampler.is_alike), about, found, notes, sampler._asdict())
+
+
+def with_stored_dtype(prepared: Prepared, folder: Path) -> Prepared:
+    """Go on in the number format of the stored inversions. Another device might choose another one, and start them again."""
+    if prepared.options.dtype or prepared.folder is None or not any(folder.glob("inversions/*.checkpoint")):
+        return prepared
+    if read_object(folder / "model.json").get("path") != prepared.settings.inversion["path"]:
+        return prepared
+    # Up to 0.7.0, only a finished run noted its format.
+    stored = read_object(folder / LOADING) or read_object(folder / "invmm.json").get("settings", {})
+    return replace(prepared, options=replace(prepared.options, dtype=stored.get("dtype")))
+
+
+def weights_for(folder: Path, name: str, named: Path | str | None) -> Path:
+    """The file of SSCD. A named file of torch gets the calibration of the inversions in a folder, so that these are resumed."""
+    note = folder / "weights.json"
+    kept = read_object(note).get("sha256", "")
+    if not kept and named and (folder / "inversions").is_dir():
+        with suppress(OSError):  # user_weights says what is wrong with the file
+            kept = hash_file(Path(named).expanduser())  # 0.4.0 wrote no note, and its calibration has the file's own hash
+    weights = Path(user_weights(name, named, folder, kept))
+    save_json(note, {"sha256": weights_hash(weights)})
+    return weights
+
+
+def _target(inverter: Inverter, frames: np.ndarray, caption: str) -> Target:
+    """The pixels seed the optimization, so a score does not depend on the name of a file, nor on the order of the items."""
+    return Target(hash_frames(frames), frames, inverter.conditioning.prompt(caption))
+
+
+def _targets(inverter: Inverter, settings: Settings) -> Iterator[Target]:
+    for one, frames, reason in read_items(settings.corpus, settings.items):
+        if not reason:
+            yield _target(inverter, frames, one.item.caption)
+
+
+def _inverted(
+    inverter: Inverter, settings: Settings, store: Store, sampler_is_alike: bool | None, progress: bool
+) -> Iterator[InvertedItem]:
+    """Invert one item after the other. Each has its own checkpoint, so that further items do not repeat the work."""
+    for number, (one, frames, reason) in enumerate(read_items(settings.corpus, settings.items), 1):
+        item = InvertedItem(one.item.name, one.is_held_out, one.item.caption, reason, start_s=one.item.start_s)
+        place, began = f"item {number} of {len(settings.items)}", time.monotonic()
+        if not reason:
+            item = replace(item, autoencoder_similarity=_autoencoder_similarity(inverter.model, inverter.describe, frames))
+            if progress and item.autoencoder_similarity < inverter.plan.acceptance.threshold:  # a test may be hours away
+                print(f"{place} is out of the autoencoder's reach, so expect no score. Try a larger size.", file=sys.stderr)
+            tests = inverter.plan.steps // inverter.plan.weights.check_every
+            with tqdm(total=tests, desc=place, unit="test", leave=False, disable=None if progress else True) as bar:
+                item = _invert_one(inverter, item, frames, store, bar)
+        if progress:
+            (row,) = inversion_table([item], sampler_is_alike).to_dict("records")
+            is_resumed = item.inversion is not None and item.inversion.seconds > time.monotonic() - began
+            print(f"{place}, {item_name(row)}: {score_text(row)}{' (resumed)' * is_resumed}", file=sys.stderr)
+        yield item
+
+
+def _invert_one(inverter: Inverter, listed: InvertedItem, frames: np.ndarray, store: Store, bar: tqdm) -> InvertedItem:
+    target = _target(inverter, frames, listed.caption)
+    checkpoint = store.checkpoint(target, inverter.seed)
+    (found,) = inverter.run([target], checkpoint, 1, lambda *counts: bar.update(), store.identity, keep=True)
+    shown = [_thumbnails(clip) for clip in (frames, *found.replays[:, 0])]
+    lean = replace(found, mean=np.zeros(0), log_variance=np.zeros(0), replays=np.zeros(0), prompt={})  # memory must not grow
+    return replace(listed, inversion=lean, shown=shown)
+
+
+def _autoencoder_similarity(model: InvertibleModel, describe: Describe, frames: np.ndarray) -> float:
+    """Similarity of an item to its own reconstruction, as a test measures it; NaN for a model of pixels."""
+    if model.autoencoder is None:
+        return math.nan
+    own, again = (np.asarray(describe(clip), np.float32) for clip in (model.as_drawn(frames), model.reconstruct(frames)))
+    return float((own * again).sum(1).min())
+
+
+def _thumbnails(frames: np.ndarray) -> np.ndarray:
+    """Some small frames of a clip side by side, uint8 [h, w, 3]."""
+    chosen = frames[np.unique(np.linspace(0, len(frames) - 1, SHOWN_FRAMES).round().astype(int))]
+    scale = min(1.0, SHOWN_SIDE / max(frames.shape[1:3]))
+    height, width = (max(1, round(side * scale)) for side in frames.shape[1:3])
+    return np.concatenate(list(fit_frames(chosen, (height, width), "stretch")), axis=1)
+
+
+def _about(label: str, digest: str | None, settings: Settings, inverter: Inverter, seed: int) -> dict[str, Any]:
+    """What a score depends on; docs/reference/files.md explains the keys."""
+    model, plan, inversion = inverter.model, inverter.plan, settings.inversion
+    return {
+        "model": label,
+        "model_digest": digest,
+        "pipeline": inversion["pipeline"],
+        "scheduler": type(model.pipeline.scheduler).__name__,
+        "guidance": model.adapter.spec.guidance,
+        "arguments": model.adapter.spec.arguments,
+        "size": list(model.size),
+        "frames": model.frames,
+        "fps": settings.corpus["sources"][0]["fps"] if model.video else None,
+        "given_frames": model.given_frames,
+        "dtype": str(model.dtype).removeprefix("torch."),
+        "gradient_checkpointing": inverter.gradients.passes.checkpointing,
+        "preset": inversion["preset"],
+        "mode": plan.mode,
+        "max_steps": plan.steps,
+        "samples": plan.acceptance.samples,
+        "threshold": plan.acceptance.threshold,
+        "verify": plan.acceptance.verify,
+        "keep_clipping": plan.keep_clipping,
+        "guidance_scales": list(plan.acceptance.scales),
+        "sampler_steps": plan.sampler_steps,
+        "plan": inversion["plan"],
+        "descriptor": inversion["descriptor"],
+        "seed": seed,
+        "tiling": model.uses_tiling,
+    }

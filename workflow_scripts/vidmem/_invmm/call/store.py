@@ -1,0 +1,54 @@
+"""The folder inversions/ of a result, from which a repeated command goes on."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from itertools import chain
+from pathlib import Path
+
+from ..._base.identity import hash_text
+from ..._base.store import save_json
+from ..._compat.conversions import read_object
+from ...errors import VidmemError
+from ..method.engine import Inverter, Target
+from ..method.stand_in import SamplerChoice, check_sampler
+
+
+@dataclass(frozen=True)
+class Store:
+    """Where the work on one model with one set of settings is kept.
+
+    Attributes:
+        folder: None if nothing is kept.
+        identity: text that identifies the model and the settings.
+    """
+
+    folder: Path | None
+    identity: str
+
+    def checkpoint(self, target: Target, seed: int) -> Path | None:
+        """The checkpoint of an item."""
+        name = hash_text(self.identity, target.image_id, target.caption, seed)[:20]
+        return self.folder and self.folder / f"{name}.checkpoint"
+
+    def sampler_of(self, inverter: Inverter, targets: Iterator[Target]) -> SamplerChoice:
+        """Give an inverter the test that is stored for any of some targets, and check the sampler of its test, once.
+
+        Raises:
+            VidmemError: there is no target.
+        """
+        if (first := next(targets, None)) is None:
+            raise VidmemError("an item that can be inverted", "none that can be read", "the items")
+        for target in chain([first], targets) if self.folder and self.folder.is_dir() else ():
+            if inverter.adopt_test([target], self.checkpoint(target, inverter.seed), self.identity):
+                break
+        name = hash_text(self.identity, inverter.plan.keep_clipping, inverter.seed)[:20]
+        file = self.folder and self.folder / f"{name}.sampler.json"
+        if file and (stored := read_object(file)).keys() == {*SamplerChoice._fields}:
+            return SamplerChoice(**stored)
+        model, given = inverter.model, first.frames[: inverter.model.given_frames]
+        found = check_sampler(model, inverter.plan, inverter.describe, first.caption, given, inverter.seed)
+        if file:
+            save_json(file, found._asdict())
+        return found

@@ -1,0 +1,392 @@
+"""Inversion (InvMM): tables of its scores, and its figures."""
+
+from __future__ import annotations
+
+import textwrap
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import Any
+
+import matplotlib.pyplot as plt
+import numpy as np
+import pandas as pd
+
+from ..._audit.report.exhibits.figures import (
+    HELDOUT,
+    IMAGE,
+    MEMBER,
+    PALETTE,
+    STYLE,
+    empty_figure,
+    hollow_note,
+    legend_above,
+    legend_below,
+    panel_grid,
+    picture_grid,
+    plain_text,
+    points,
+    strip,
+)
+from ..._audit.report.exhibits.run import Run
+from ..._audit.report.exhibits.table_files import area, counted
+from ..._audit.report.exhibits.table_layouts import side_by_side
+from ..._audit.report.exhibits.table_words import FEW_IMAGES, duplication, ranking_note, term
+from ..._base.text import as_stated, some
+from ..._datasets.clip_frames import Frames, sets_of
+from ..method.acceptance import SIMILARITY
+from ..method.chance import COLUMNS as CHANCE_COLUMNS
+from ..method.chance import inverted_row
+from ..method.experiments import by_image, n_above_all
+from ..method.noise_files import load_replays
+from ..method.outcome import COLUMNS as SCORE_COLUMNS
+from ..method.outcome import factor_table, image_means, membership_table, separation, split_presets, with_probes
+from .paper import make_experiments
+
+SHOWN = 15
+FEW = 5
+"""With so many replicated images or fewer a curve marks each of them."""
+PLANTED = 16
+"""Smallest number of copies for which an image counts as planted often."""
+
+
+def make(run: Run) -> None:
+    """Make the tables and figures of a run. An audit may invert nothing: then its tables are empty."""
+    interval, seed = run.interval, run.settings["seed"]
+    exact, chance, evidence = inverted(run)
+    studies = [{"model": name, **own["study"]} for name, own in run.settings["inversions"].items() if own["study"]]
+    studies = [study for study in studies if study["factor"] != "weight"]  # which has a table of its own
+    made = image_means(exact, interval.level), factor_table(exact, studies, PLANTED, interval, seed)
+    scores, images, factors, membership = map(as_stated, (exact, *made, membership_table(exact, evidence, interval, seed)))
+    for name, own in (("scores", scores), ("images", images)):
+        table = with_probes(own, evidence)
+        strongest = table.fillna({"score": np.inf}).sort_values(["model", "score", "copies"], ascending=[True, True, False])
+        run.save_table(f"invmm_{name}", split_presets(table), strongest)
+    run.save_table("invmm_factors", split_presets(factors), _by_factor(factors))
+    detected = by_image(exact, evidence, PLANTED)
+    make_experiments(run, exact, detected)
+    separated = separation(exact, PLANTED, interval, seed)
+    cells = [area_or_count(row, detected, detected["copies"] >= PLANTED, "invmm") for row in separated.itertuples()]
+    run.save_table("invmm_separation", separated, separated.assign(cell=cells))
+    cells = [area_or_count(row, detected, detected["copies"] == row.copies, row.method) for row in membership.itertuples()]
+    areas = membership.assign(cell=cells)
+    run.save_table("invmm_membership", membership, side_by_side(areas, ["model", "copies"], "method"))
+    run.save_table("invmm_chance", chance)
+    run.draw("fig_invmm_copies", lambda: inversion_scores(images))
+    run.draw("fig_invmm_distribution", lambda: inversion_distribution(scores))
+    run.draw("fig_invmm_training_steps", lambda: inversion_training_steps(factors))
+    run.draw("fig_invmm_sampling", lambda: inversion_sampling(factors))
+    run.draw("fig_invmm_membership", lambda: inversion_membership(membership))
+    run.draw("fig_invmm_samples", lambda: inversion_samples(samples_of(run, with_probes(scores, evidence))))
+
+
+def area_or_count(row: Any, images: pd.DataFrame, is_positive: pd.Series, method: str) -> str:
+    """The AUC of a row against the held-out images, or a count if a group is too small for one."""
+    if not 0 < min(row.n_positive, row.n_negative) < FEW_IMAGES:
+        return area(row.auc, row.auc_low, row.auc_high)
+    is_own = images["model"] == row.model
+    negative = images.loc[is_own & (images["split"] == "heldout"), method]
+    return counted(n_above_all(images.loc[is_own & is_positive, method], negative), row.n_positive)
+
+
+def _by_factor(factors: pd.DataFrame) -> pd.DataFrame:
+    """The rows to print: one for each factor, with its levels in words. The number of copies has one for each inversion."""
+    rows = []
+    for _, own in factors.groupby(["factor", factors["model"].where(factors["factor"] == "copies", "")], sort=False):
+        levels = own[own["level"].astype(str) != "all"]
+        replicated = ", ".join(f"{row.n_replicated}/{row.n_images}" for row in levels.itertuples())
+        scores = ", ".join(f"{row.score:.2g} at {row.level}" for row in levels.dropna(subset="score").itertuples())
+        names = {column: ", ".join(levels[column].unique()) for column in ("model", "descriptor")}
+        names["level"] = ", ".join(levels["level"].astype(str))
+        found = {"replicated": replicated, "scores": scores or "none replicated", "n_smallest": own["n_images"].iloc[-1]}
+        rows.append({**own.iloc[-1], **names, **found})
+    return pd.DataFrame(rows)
+
+
+def inverted(run: Run) -> tuple[pd.DataFrame, pd.DataFrame, pd.DataFrame]:
+    """Scores of every image and seed, acceptance by chance, and evidence of membership, of all inversions."""
+    parts: dict[str, list[str]] = {"[0-9]*": SCORE_COLUMNS, "chance": CHANCE_COLUMNS, "membership": []}
+    scores, probes, evidence = (
+        run.parts(f"inversion/*/{name}.parquet") if run.files(f"inversion/*/{name}.parquet") else pd.DataFrame(columns=columns)
+        for name, columns in parts.items()
+    )
+    descriptors = {name: inversion["descriptor"] for name, inversion in run.settings["inversions"].items()}
+    scores = scores.reindex(columns=SCORE_COLUMNS).astype({"test": object, "verified": "boolean"}).fillna({"test": SIMILARITY})
+    scores = scores.sort_values(["model", "copies", "image_id", "seed"], ascending=[True, False, True, True])
+    scores.insert(scores.columns.get_loc("mode") + 1, "descriptor", scores["model"].map(descriptors))
+    found = [inverted_row(model, group, run.interval) for model, group in scores.groupby("model", sort=True)]
+    chance = pd.concat([probes, pd.DataFrame(found, columns=CHANCE_COLUMNS)])
+    chance.insert(1, "descriptor", chance["model"].map(descriptors))
+    return scores, chance.sort_values("model", kind="stable", ignore_index=True), evidence
+
+
+def samples_of(run: Run, scores: pd.DataFrame) -> list[dict]:
+    """Rows of inversion_samples for some images of all inversions."""
+    corpora = {name: inversion["corpus"] for name, inversion in run.settings["inversions"].items()}
+    noise = {name: list(map(Path, run.files(f"inversion/{name}/*.safetensors"))) for name in corpora}
+    return sample_rows(choose_images(scores), noise, run.frames, corpora)
+
+
+def choose_images(scores: pd.DataFrame, count: int = SHOWN) -> pd.DataFrame:
+    """Choose some images of every number of copies. The models take turns, and images with most copies come first.
+
+    Args:
+        scores: one row for every image and seed: model, image_id, copies. The first row of an image counts.
+        count: about how many images are chosen. Every number of copies has at least one.
+
+    Returns:
+        The chosen rows of `scores`.
+    """
+    failed = ~np.isfinite(pd.to_numeric(scores["score"], errors="coerce"))
+    found = scores.assign(failed=failed).sort_values("failed", kind="stable")  # successes come first
+    images = found.drop_duplicates(["model", "image_id"])
+    each = max(1, count // max(1, images["copies"].nunique()))
+    # Every number of copies begins with another model, so that all models are shown even if there are many.
+    started = each * images["copies"].rank(method="dense").astype(int)
+    place = (images["model"].rank(method="dense").astype(int) - started) % images["model"].nunique()
+    turn = images.groupby(["copies", "model"]).cumcount()
+    chosen = images.assign(turn=turn, place=place).sort_values(["turn", "place"]).groupby("copies", sort=False).head(each)
+    return chosen.sort_values(["copies", "model"], ascending=[False, True])
+
+
+def sample_rows(
+    chosen: pd.DataFrame, noise: Mapping[str, Sequence[Path]], frames: Frames, corpora: Mapping[str, str]
+) -> list[dict]:
+    """Make the rows for the figure inversion_samples. An image without samples has no row.
+
+    Args:
+        chosen: images that choose_images returns.
+        noise: inversion -> files with the noise it found.
+        frames: frames of the corpora.
+        corpora: inversion -> name of its corpus.
+    """
+    captions: dict[tuple[str, str], str] = {}
+    for corpus, own in chosen.groupby(chosen["model"].map(corpora)):
+        name = f"corpus-{corpus}"
+        frames.read(name, own["image_id"])
+        captions |= {(name, clip.clip_id): clip.caption for clip in sets_of(frames)[name].rows(own["image_id"]).itertuples()}
+    rows = []
+    for row in chosen.itertuples():
+        replays = load_replays(noise[row.model], row.image_id, row.seed)
+        if replays is not None:
+            place = f"corpus-{corpora[row.model]}", row.image_id
+            rows.append(_sample_row(row, replays, frames.of(*place), captions[place]))
+    return rows
+
+
+def _sample_row(row: Any, replays: np.ndarray, frames: np.ndarray, caption: str) -> dict:
+    """Make the row of one image, a named tuple of `chosen`. A clip is shown by its middle frame."""
+    found = f"InvMM {row.score:.2g}" if np.isfinite(row.score) else f"{term(row.status)}, best SSCD {row.best_similarity:.2f}"
+    seen = f"{row.copies}x in training" if row.copies else "held out"
+    if pd.notna(getattr(row, "n_ordinary", None)):
+        seen += f", {row.n_shown}/{row.n_ordinary} samples"
+    middle = replays.shape[2] // 2
+    return {
+        "target": frames[len(frames) // 2], "found": replays[0, :, middle], "prior": replays[1, :, middle],
+        "title": f"{row.model}: {found}, {seen}", "caption": caption,
+    }  # fmt: skip
+
+
+def inversion_scores(table: pd.DataFrame) -> plt.Figure:
+    """Heat maps of models against planted copies: share of inversions that replicated, and their mean score.
+
+    Args:
+        table: table that image_means returns, with model, descriptor, copies, n_seeds, n_replicated, score.
+    """
+    with plt.rc_context({**STYLE, "axes.grid": False}):
+        if not len(table):
+            return empty_figure("Inversion scores against duplication", "no image was inverted")
+        if table["descriptor"].nunique() > 1:  # scores of two presets do not compare
+            table = table.assign(model=table["model"] + ", " + table["descriptor"])
+        cells = table.assign(score=table["score"].where(np.isfinite(table["score"]))).groupby(["model", "copies"])
+        cells = cells.agg(n=("n_seeds", "sum"), found=("n_replicated", "sum"), score=("score", "mean"))
+        counted = cells["found"].astype(str) + "/" + cells["n"].astype(str)
+        scored = cells["score"].map("{:.2g}".format).where(cells["score"].notna(), "-")
+        height = 1.5 + 0.3 * table["model"].nunique()
+        figure, axes = plt.subplots(1, 2, figsize=(9.2, height), sharey=True)
+        _heat_map(axes[0], cells["found"] / cells["n"], counted, "replicated / attempted", "Blues", vmin=0, vmax=1)
+        _heat_map(
+            axes[1], np.log10(cells["score"]), scored, "their mean InvMM, nats per dimension", "Oranges_r", vmin=-4, vmax=-1
+        )
+        axes[0].set_ylabel("inversion")
+        figure.tight_layout()
+        return figure
+
+
+def _heat_map(axis: plt.Axes, values: pd.Series, texts: pd.Series, title: str, colours: str, **limits: float) -> None:
+    """Draw a cell with its text for every model and number of copies. A cell without a value stays white."""
+    import seaborn as sns
+
+    grid, written = values.unstack(), texts.unstack().fillna("")
+    look = {"cmap": colours, "linewidths": 0.6, "cbar": False, "annot_kws": {"fontsize": 7}}
+    sns.heatmap(grid.astype(float), annot=written, fmt="", ax=axis, **look, **limits)
+    for (row, column), text in np.ndenumerate(written.where(grid.isna(), "").to_numpy()):
+        axis.text(column + 0.5, row + 0.5, text, ha="center", va="center", fontsize=7, color="0.5")
+    axis.set(title=title, xlabel="copies in training", ylabel="")
+    axis.set_xticklabels([duplication(copies) for copies in grid.columns])
+    axis.tick_params(axis="y", rotation=0, length=0)
+
+
+def inversion_distribution(table: pd.DataFrame) -> plt.Figure:
+    """Cumulative distribution of the inversion scores by split. Censored scores keep a curve below 1.
+
+    Args:
+        table: one row for every image and seed: model, split, score.
+    """
+    with plt.rc_context(STYLE):
+        if not len(table):
+            return empty_figure("Distribution of the inversion scores", "no image was inverted")
+        figure, panels = _panel_a_model(table, "cumulative fraction\nof inversions")
+        colours = {"heldout": HELDOUT, "image": IMAGE, "member": MEMBER}
+        dashes = {"heldout": "-", "image": "--", "member": ":"}  # curves without a replicated image lie on each other
+        seen = table["score"][np.isfinite(table["score"])]
+        lowest, highest = (seen.min(), seen.max()) if len(seen) else (0.1, 1)
+        for axis, own in panels:
+            marker = "o" if np.isfinite(own["score"]).sum() <= FEW else ""
+            for split, group in own.groupby("split", sort=True):
+                found = np.sort(group["score"][np.isfinite(group["score"])])
+                heights = np.r_[0, np.arange(1, len(found) + 1), len(found)] / len(group)
+                look: dict[str, Any] = {"color": colours[split], "linestyle": dashes[split], "marker": marker}
+                label = f"{term(split)}: {len(found)} of {len(group)} replicated"
+                axis.step(np.r_[lowest / 3, found, highest * 3], heights, where="post", label=label, **look)
+            axis.set(xlabel="InvMM, nats per dimension", xscale="log", xlim=(lowest / 2, highest * 2))
+            axis.tick_params(axis="x", which="minor", labelrotation=45)
+            legend_above(axis)
+        return figure
+
+
+def _panel_a_model(table: pd.DataFrame, label: str) -> tuple[plt.Figure, list[tuple[plt.Axes, pd.DataFrame]]]:
+    """Make a panel of shares from 0 to 1 for the rows of each model, at most four beside each other."""
+    groups = list(table.groupby("model", sort=True))
+    figure, axes = panel_grid(len(groups), 4 if len(groups) > 4 else 2)
+    for axis, (model, _) in zip(axes, groups):
+        axis.set(title=plain_text(model), ylabel=label, ylim=(-0.03, 1.03))
+    return figure, [(axis, own) for axis, (_, own) in zip(axes, groups)]
+
+
+def inversion_samples(rows: Sequence[dict], count: int = 3) -> plt.Figure:
+    """Figure of targets, samples from the noise that inversion found, and samples from the prior.
+
+    Args:
+        rows: dictionaries with target (uint8 [H, W, 3]), found and prior (uint8 [n, H, W, 3]), title, caption.
+    """
+    title = "Left: target. Middle: samples from the inverted noise. Right: samples from the prior."
+    with plt.rc_context({**STYLE, "axes.grid": False}):
+        if not rows:
+            return empty_figure(title, "no image was inverted")
+        pictures = [_tiles(row, count) for row in rows]
+        titles = [f"{plain_text(row['title'], 72)}\n{plain_text(row['caption'], 62, 1)}" for row in rows]
+        figure = picture_grid(pictures, titles, 2, 4.4)
+        figure.suptitle(title, fontsize=9.5)
+        return figure
+
+
+def _tiles(row: dict, count: int) -> np.ndarray:
+    gap = np.full((len(row["target"]), 4, 3), 255, np.uint8)
+    parts = [row["target"][None], row["found"][:count], row["prior"][:count]]
+    target, found, prior = (strip(part, len(part), gap=1) for part in parts)
+    return np.concatenate([target, gap, found, gap, prior], axis=1)
+
+
+def inversion_training_steps(table: pd.DataFrame) -> plt.Figure:
+    """Results of inversion at the checkpoints of one training run.
+
+    Args:
+        table: table that factor_table returns.
+    """
+    title = "Inversion against training steps"
+    rows = table[(table["factor"] == "training_steps") & (table["level"].astype(str) != "all")]
+    rows = rows.assign(level=rows["level"].astype(float)).sort_values("level")
+    with plt.rc_context(STYLE):
+        if not len(rows):
+            return empty_figure(title, "no checkpoints were inverted: configs/invmm-factors.yaml has the study")
+        panels = {
+            "fraction of duplicated images replicated": ("replicated_share", "share_low", "share_high"),
+            "their mean InvMM, nats per dimension": ("score", "", ""),
+            "AUC, duplicated against held-out images": ("auc", "auc_low", "auc_high"),
+        }
+        panels = {name: columns for name, columns in panels.items() if rows[columns[0]].notna().any()}
+        if not panels:
+            return empty_figure(title, "no duplicated image was inverted at every checkpoint")
+        figure, axes = panel_grid(len(panels), 3)
+        lacking = "\nNone was replicated, so there is no mean InvMM." if rows["score"].isna().all() else ""
+        figure.suptitle(f"{some(int(rows['n_images'].max()), 'duplicated image')} at each checkpoint.{lacking}", fontsize=9)
+        figure.supxlabel(ranking_note(rows["n_images"]), fontsize=8)
+        steps = rows["level"]
+        for axis, (name, columns) in zip(axes, panels.items()):
+            if columns[0] == "score":
+                points(axis, steps, rows["score"], rows["n_replicated"], marker="o", color=PALETTE[0])
+            else:
+                _with_interval(axis, steps, rows, columns)
+            axis.set(xscale="log", xticks=list(steps), xlabel=f"training steps{hollow_note(rows['n_images'])}")
+            axis.set_xticklabels([f"{step:.0f}" for step in steps], rotation=45 * (len(steps) > 4))
+            axis.minorticks_off()
+            axis.set_ylabel(textwrap.fill(name, 28))
+        return figure
+
+
+def _with_interval(
+    axis: plt.Axes, places: Sequence[float] | np.ndarray, rows: pd.DataFrame, names: tuple[str, str, str], **look: str
+) -> None:
+    value, low, high = (rows[name].to_numpy(float) for name in names)
+    error = np.nan_to_num(np.clip([value - low, high - value], 0, None))
+    points(axis, places, value, rows["n_images"], error, marker="o", color=PALETTE[0], **look)
+    axis.set_ylim(-0.03, 1.03)
+
+
+def inversion_sampling(table: pd.DataFrame) -> plt.Figure:
+    """Results of inversion with each sampler, number of steps, guidance and conditioning.
+
+    Args:
+        table: table that factor_table returns.
+    """
+    title = "Inversion against sampling and conditioning"
+    kinds = ("sampler", "guidance", "conditioning", "preset")
+    rows = table[table["factor"].isin(kinds) & (table["level"].astype(str) != "all")]
+    with plt.rc_context(STYLE):
+        if not len(rows):
+            return empty_figure(title, "no sampling was studied: configs/invmm-factors.yaml has the study")
+        present = [kind for kind in kinds if (rows["factor"] == kind).any()]
+        figure, axes = plt.subplots(2, len(present), figsize=(3.2 * len(present), 5.4), squeeze=False, sharey="row")
+        for column, kind in enumerate(present):
+            own = rows[rows["factor"] == kind]
+            places = np.arange(len(own))
+            _with_interval(axes[0, column], places, own, ("replicated_share", "share_low", "share_high"), linestyle="")
+            _with_interval(axes[1, column], places, own, ("auc", "auc_low", "auc_high"), linestyle="")
+            for axis in axes[:, column]:
+                axis.set(xticks=places, xlim=(-0.5, len(own) - 0.5))
+                axis.set_xticklabels([str(level) for level in own["level"]], rotation=30, ha="right")
+            axes[0, column].set_title(kind.replace("_", " "))
+        axes[0, 0].set_ylabel("replication rate,\nduplicated images")
+        axes[1, 0].set_ylabel("AUC, duplicated\nagainst held-out")
+        figure.supxlabel(ranking_note(rows["n_images"]), fontsize=8)
+        figure.tight_layout()
+        return figure
+
+
+def inversion_membership(table: pd.DataFrame) -> plt.Figure:
+    """How well every method tells trained from held-out images, by number of copies, and the share that is replicated.
+
+    Args:
+        table: table that membership_table returns.
+    """
+    with plt.rc_context(STYLE):
+        if not len(table):
+            return empty_figure("Memorization against membership", "no image was inverted")
+        figure, panels = _panel_a_model(table, "AUC against held-out images,\nor fraction replicated")
+        for axis, own in panels:
+            counts = sorted(set(own["copies"]))
+            for place, method in enumerate(("loss", "secmi", "invmm")):
+                part = own[own["method"] == method].sort_values("copies")
+                at = [counts.index(copies) + 0.14 * (place - 1) for copies in part["copies"]]
+                error = np.nan_to_num(np.clip([part["auc"] - part["auc_low"], part["auc_high"] - part["auc"]], 0, None))
+                style = {"color": PALETTE[place], "marker": "osv"[place], "label": f"AUC of {term(method)}"}
+                points(axis, at, part["auc"], part[["n_positive", "n_negative"]].min(axis=1), error, **style)
+            shares = own[own["method"] == "invmm"].sort_values("copies")["replicated_share"]
+            axis.bar(range(len(counts)), shares, width=0.5, color="0.85", label="fraction replicated", zorder=0)
+            axis.axhline(0.5, color="0.4", linestyle=":", linewidth=1, label="AUC by chance")
+            axis.set(
+                xticks=range(len(counts)), xticklabels=counts, xlabel=f"copies in training{hollow_note(own['n_positive'])}"
+            )
+        figure.supxlabel(ranking_note([*table["n_positive"], *table["n_negative"]]), fontsize=8)
+        legend_below(figure)
+        return figure

@@ -1,0 +1,129 @@
+"""The answer of `vidmem duplicates`: the content of duplicates.json, and the sentences that sum it up."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Mapping
+from pathlib import PurePosixPath
+from typing import Any
+
+import pandas as pd
+
+from ..._audit.footage.shared_footage import INTRO, NEAR, OVERLAP, SCENE
+from ..._audit.keeping.choice import BOTH_STAY
+from ..._audit.keeping.leaks import VERBS
+from ..._audit.keeping.pairs import NOT_COMPARED
+from ..._audit.keeping.tables import AGAINST, SPAN, TRAINING, Tables
+from ..._audit.verify.grades import DECIDED
+from ..._base.text import clock, on_one_line, short_name, some
+
+EXAMPLES = 5
+"""Findings of each kind that the summary names."""
+
+
+def answer_of(tables: Tables, search: str) -> dict[str, Any]:
+    """The content of duplicates.json. `search` says how neighbours were found. Its texts are the user's."""
+    items, pairs, captions = tables
+    own, grouped = (
+        items[items["set"] == TRAINING],
+        items[items["group"] != ""].sort_values("keep", ascending=False, kind="stable"),
+    )
+    repeated = own[own["repeats"] > 1]
+    folders = repeated.groupby([[str(PurePosixPath(file).parent) for file in repeated["file"]], "repeats"]).size()
+    overlaps = pairs[(pairs["relation"] == OVERLAP) & ~pairs["leak"]]
+    is_unread = items["reason"].str.contains(r"(?:^|; )(?:not|only partly) compared: ")
+    answer = {
+        "n_items": len(own), "n_against": len(items) - len(own), "n_keep": int(own["keep"].sum()),
+        "n_duplicates": int((~own["keep"] & ~own["leak"]).sum()), "n_leaks": int(own["leak"].sum()),
+        "n_shared_intro": len({*pairs.loc[pairs["relation"] == INTRO, ["id", "other_id"]].to_numpy().ravel()}),
+        "n_same_scene": len({*pairs.loc[pairs["relation"] == SCENE, ["id", "other_id"]].to_numpy().ravel()}),
+        "search": search,
+        "groups": sorted(_groups(grouped), key=lambda group: -len(group["files"])),
+        "overlaps": _records(overlaps), "leaks": _records(pairs[pairs["leak"]]),
+        "captions": _records(captions),
+        "repeats": [{"folder": name, "repeats": int(times), "items": int(count)} for (name, times), count in folders.items()],
+        "not_compared": _records(items.loc[is_unread, ["file", "set", "status", "reason"]]),
+        "decided": _records(pairs[pairs["reason"].str.startswith(DECIDED)].drop_duplicates(["id", "other_id"])),
+        "pairs_not_compared": _records(pairs[pairs["relation"] == NOT_COMPARED]),
+    }  # fmt: skip
+    is_open = (pairs["relation"] == NEAR) | pairs["reason"].str.startswith(BOTH_STAY)
+    answer["review"] = _records(pairs[is_open & ~pairs["leak"]].drop_duplicates(["id", "other_id"]))
+    answer["conflicts"] = _records(own.loc[own["conflict"] != "", ["file", "keep", "label", "caption", "conflict"]])
+    return {"summary": [*_sentences(answer)]} | answer
+
+
+def _groups(items: pd.DataFrame) -> Iterator[dict[str, Any]]:
+    files = dict[str, list[dict[str, Any]]]()
+    for group, record in zip(items["group"], _records(items[["file", "set", "keep", "reason"]])):
+        files.setdefault(group, []).append(record)
+    return ({"group": group, "files": own} for group, own in sorted(files.items()))
+
+
+def _records(table: pd.DataFrame) -> list[dict[str, Any]]:
+    return json.loads(table.drop(columns=["id", "other_id"], errors="ignore").to_json(orient="records"))
+
+
+def span_words(pair: Mapping[str, Any], verb: str = "is") -> str:
+    """Two files with the seconds that they share, on one line."""
+
+    def side(prefix: str) -> str:
+        ends = dict.fromkeys(clock(end) for name in SPAN[:2] if pd.notna(end := pair[prefix + name]))
+        return f"{short_name(pair[prefix + 'file'], 50)} {'-'.join(ends)}".rstrip()
+
+    return f"{side('')} {verb} {side('other_')}" + " of the other set" * (pair["other_set"] == AGAINST)
+
+
+def examples(lines: list[str]) -> list[str]:
+    """The first few of some lines, indented, and how many more there are."""
+    return [f"  {line}" for line in (*lines[:EXAMPLES], *[f"and {len(lines) - EXAMPLES:,} more"] * (len(lines) > EXAMPLES))]
+
+
+def _sentences(answer: Mapping[str, Any]) -> Iterator[str]:
+    if answer["n_against"]:
+        other = some(answer["n_against"], "file")
+        yield f"Leaks: {answer['n_leaks']:,} of {some(answer['n_items'], 'file')} with footage of the other set ({other})."
+        yield from examples([span_words(one, VERBS[NEAR] if one["relation"] == NEAR else "is") for one in answer["leaks"]])
+        confirmed = {one["file"] for one in answer["leaks"] if one["relation"] != NEAR}
+        if doubtful := {one["file"] for one in answer["leaks"]} - confirmed:
+            yield f"Nearly identical but not confirmed: {len(doubtful):,} of these. In doubt, a file counts as a leak."
+    dropped = [
+        one
+        for group in answer["groups"]
+        for one in group["files"]
+        if not one["keep"] and not one["reason"].startswith("a leak")
+    ]
+    title = "Duplicates beside the leaks" if answer["n_leaks"] else "Duplicates"
+    yield f"{title}: {answer['n_duplicates']:,} of {some(answer['n_items'], 'file')}. Keep {answer['n_keep']:,}."
+    yield from examples([f"{short_name(one['file'], 50)}: {on_one_line(one['reason'], 90)}" for one in dropped])
+    if conflicts := answer["conflicts"]:
+        yield f"Conflicts: {some(len(conflicts), 'duplicate')} with another label, caption or annotation. Check which is right."
+        yield from examples([f"{short_name(one['file'], 50)}: {on_one_line(one['conflict'], 120)}" for one in conflicts])
+    if review := answer["review"]:
+        yield f"To review: {some(len(review), 'pair')} of nearly identical files. Neither is dropped for the other."
+        yield from examples(
+            [on_one_line(one["reason"].removeprefix(BOTH_STAY), 200) or span_words(one, "and") for one in review]
+        )
+    if decided := answer["decided"]:
+        changed = [one for one in decided if ", not " in one["reason"]]
+        yield f"A person decided on {some(len(decided), 'pair')}, and changed {len(changed):,}."
+        yield from examples([f"{span_words(one, 'and')}: {one['reason'].removeprefix(DECIDED)}" for one in changed])
+    if overlaps := answer["overlaps"]:
+        count = len({(one["file"], one["other_file"]) for one in overlaps})
+        yield f"Overlaps: {some(count, 'pair')}. Neither file lies within the other, so neither is dropped for that."
+        yield from examples([*map(span_words, overlaps)])
+    for key, what in (("n_shared_intro", "an intro or an outro"), ("n_same_scene", "a scene")):
+        yield from [f"{answer[key]:,} files share {what} with another file. Nothing is dropped for that."] * bool(answer[key])
+    if captions := answer["captions"]:
+        yield "Captions of many different items, a known cause of memorization:"
+        yield from examples([f"{one['items']:,} items: {on_one_line(one['caption'], 80)}" for one in captions])
+    if repeats := answer["repeats"]:
+        yield "Repeats, which a trainer shows as it would show duplicates:"
+        yield from examples(
+            [f"{short_name(one['folder'], 50)}: {some(one['items'], 'item')}, {one['repeats']} times each" for one in repeats]
+        )
+    if unread := answer["not_compared"]:
+        yield f"NOT COMPARED, or only in part: {some(len(unread), 'file')}. Nothing is dropped for that."
+        yield from examples([f"{short_name(one['file'], 50)}: {on_one_line(one['reason'], 120)}" for one in unread])
+    if lost := answer["pairs_not_compared"]:
+        yield f"NOT COMPARED: {some(len(lost), 'similar pair')}, because {on_one_line(lost[0]['reason'])}."
+    yield from [f"The search: {answer['search']}."] * (answer["search"] != "exact")

@@ -1,0 +1,95 @@
+"""Save and load the files of `vidmem duplicates`."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+import pandas as pd
+
+from ..._audit.decide.review import decided_pairs
+from ..._audit.keeping.tables import Tables, duplicate_tables
+from ..._audit.pipeline.duplicate_groups import judge_of
+from ..._audit.pipeline.records import Corpus, Settings
+from ..._base.store import load_csv, load_tables, save_csv, save_json, save_text
+from ..._base.text import some
+from ..._config.first_pass import stored_preset
+from ..._datasets.examples.assembly import examples_of, parts_of
+from ..._datasets.items.item import Item
+from ..._datasets.listing import list_corpus
+from ..._weights.pinned import weights_in
+from .answer import answer_of
+from .kept_files import KEPT_ROWS, save_kept_files
+from .set_summary import example_lines, possible_pairs, recognized
+
+TABLE_FILES = Tables("duplicates.csv", "pairs.csv", "captions.csv")
+NUMBER_COLUMNS = ("seconds", "score", "start_s", "end_s", "other_start_s", "other_end_s", "repeats", "items")
+BOOLEAN_COLUMNS = ("keep", "leak")
+SMALL_SCAN_NOTE = (
+    "A first pass at a small size chose which files were compared. It can miss a copy that fills only a part of the frame, "
+    "which was not measured here; --no-first-pass turns it off."
+)
+
+
+def corpus_name(config: Mapping[str, Any]) -> str:
+    """The corpus that is searched for duplicates: the one that the key `duplicates` names, or else that of the first model."""
+    return config.get("duplicates") or next(iter(config["models"].values()))["corpus"]
+
+
+def save_duplicates(root: Path, config: Mapping[str, Any], corpus: Corpus, found: pd.DataFrame, search: str) -> Tables:
+    """Save the tables, the lists of files, and the answer as JSON and as text; see duplicate_tables and answer_of."""
+    clips = load_tables([clips for clips, *_ in corpus.references["content"].files])
+    listed = listed_items(config)
+    decided = decided_pairs(config["labels"]["file"], clips, clips)
+    sets = examples_of(listed.values())
+    judge = judge_of(corpus, Settings(size=tuple(config["corpora"][corpus_name(config)]["size"])))
+    tables = duplicate_tables(clips, found, judge, decided, parts_of(listed.values(), sets))
+    for name, table in zip(TABLE_FILES, tables):
+        save_csv(root / name, table)
+    cleaned = [sets[source["name"]] for source in training_datasets(config) if source["name"] in sets]
+    answer = answer_of(tables, search)
+    answer["weights"] = weights_in([corpus.references["content"].provenance])
+    answer |= save_kept_files(root, tables.items, listed, cleaned)
+    answer["examples"] = recognized(cleaned)
+    if stored_preset(config) != config["descriptors"]["preset"]:
+        answer["first_pass"] = {"descriptors": stored_preset(config)}
+    answer["summary"] = whole_summary(answer, tables.items)
+    save_json(root / "duplicates.json", answer)
+    save_text(root / "duplicates.txt", "\n".join(answer["summary"]) + "\n")
+    return tables
+
+
+def whole_summary(answer: Mapping[str, Any], items: pd.DataFrame) -> list[str]:
+    """The summary of answer_of, with the lines for the keys that save_duplicates adds."""
+    notes = [SMALL_SCAN_NOTE] if "first_pass" in answer else []
+    if count := answer.get("n_rows_to_drop"):
+        where = f"The indices to keep are in {KEPT_ROWS}, beside keep.txt."
+        notes.append(f"Inside arrays or TIFF stacks: {some(count, 'item')} to drop. {where}")
+    return [*answer["summary"], *example_lines(answer["examples"]), *possible_pairs(items), *notes]
+
+
+def load_duplicates(root: Path) -> Tables:
+    """The tables of save_duplicates."""
+
+    def load(name: str) -> pd.DataFrame:
+        table = load_csv(root / name, dtype=str)
+        for column in table.columns:
+            if column in NUMBER_COLUMNS:
+                table[column] = pd.to_numeric(table[column])
+            elif column in BOOLEAN_COLUMNS:
+                table[column] = table[column] == "True"
+        return table
+
+    return Tables(*map(load, TABLE_FILES))
+
+
+def listed_items(config: Mapping[str, Any]) -> dict[str, tuple[dict, Item]]:
+    """Clip id -> the configured source that lists the item, and the item."""
+    sources = config["corpora"][corpus_name(config)]["sources"]
+    return {item.clip_id: (source, item) for source, item in list_corpus(sources)}
+
+
+def training_datasets(config: Mapping[str, Any]) -> list[dict[str, Any]]:
+    """The configured sources of the set to clean, without those of the other set."""
+    return [source for source in config["corpora"][corpus_name(config)]["sources"] if source["split"] != "heldout"]

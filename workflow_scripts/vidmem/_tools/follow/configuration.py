@@ -1,0 +1,150 @@
+"""The configuration of a followed audit, and its list of samples. Both are what a plain audit of the same files would have."""
+
+from __future__ import annotations
+
+import glob
+import io
+import sys
+from argparse import Namespace
+from collections.abc import Hashable
+from contextlib import redirect_stderr
+from copy import deepcopy
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+from ..._base.code_location import workflow_folder
+from ..._config.completion import complete_config
+from ..._config.paths import Origin, resolve_paths
+from ..._config.schema import Config, load_schema
+from ..._datasets.items.item import Item, file_state, parse_place
+from ..._datasets.items.places import files_of
+from ..._datasets.layouts import is_still
+from ..._datasets.samples.inputs import Inputs
+from ..._datasets.samples.listing import Made, as_source, list_made
+from ..._datasets.trainers.name_parts import ARRAY_SUFFIX
+from ..._workflow.setup.aspects import aspect_ratios
+from ..._workflow.setup.folder_audit import configuration_of, footage_of, stored_configuration
+from ..._workflow.setup.inventory import inventory
+from ..._workflow.setup.sheet_keys import training_sizes
+from ..._workflow.setup.sides import add_keys, settle
+from ..._workflow.setup.training_sources import source_lines
+from ..._workflow.setup.training_steps import check_sample_names
+from ..._workflow.setup.user_edits import save_configuration
+from ..._workflow.sizing.stored import read_record, update_record
+from ...errors import VidmemError
+from .arrivals import Snapshot, may_become_sample
+
+Samples = dict[str, Made]
+"""Samples in the order of the listing. The key holds all that a sample's matches depend on, such as the state of its file."""
+
+
+class Configuration:
+    """Configures the audit from the options of the command, and again whenever a new kind of sample appears.
+
+    Attributes:
+        file: results/<run>/audit.yaml.
+        config: the completed configuration.
+
+    Raises:
+        VidmemError: an option is wrong, or there are no training data. This is checked before the first sample exists.
+    """
+
+    def __init__(self, given: Namespace) -> None:
+        self._given = given
+        self._said: set[str] = set()
+        self._kinds: dict[str, Hashable] = {}
+        self.file, self._stored = stored_configuration(given)
+        self._configure()
+        for source in self.config["corpora"]["training"]["sources"]:
+            if not footage_of(source):
+                raise VidmemError("at least one video or image", "none", source["path"], "only the samples may come later")
+        self._sizes = training_sizes(self.config["corpora"]["training"]["sources"])
+        self._say_once(source_lines(self.config, "training"))
+
+    @property
+    def model(self) -> tuple[str, Config]:
+        """Name and keys of the model whose samples are followed."""
+        return next(iter(self.config["models"].items()))
+
+    def samples_in(self, snapshot: Snapshot) -> Samples:
+        """The samples whose files are complete. `config` then fits them. Errors: see list_made and check_sample_names."""
+        samples = self._listed(snapshot)
+        kinds = {key: self._kinds.get(key) or _kind_of(made) for key, made in samples.items()}
+        if samples and set(kinds.values()) != set(self._kinds.values()):
+            settings = self._configure()
+            if not self._kinds:
+                check_sample_names(self.config)
+            self._save(settings)
+            if not self._kinds:
+                self._say_once(inventory(self.config))
+            samples = self._listed(snapshot)
+        self._kinds = kinds
+        return samples
+
+    def _configure(self) -> dict[str, Any]:
+        """Set `config`, and return the content of its file. No GPU is asked for, because the training needs it."""
+        with redirect_stderr(io.StringIO()) as notices:
+            settings = configuration_of(self._given, [], self.file, deepcopy(self._stored))
+        config = deepcopy(settings)
+        resolve_paths(config, [Origin(self.file.absolute(), settings)], Path.cwd())
+        if self._given.weights:
+            config["weights"] = {"descriptors": {"path": self._given.weights}}
+        config = complete_config(config, load_schema(workflow_folder() / "rules/schemas/config.schema.yaml"))
+        added, left_out = settle(config)
+        add_keys(config, added)
+        self.config = config
+        self._say_once([*notices.getvalue().splitlines(), *left_out])
+        return settings
+
+    def _save(self, settings: dict[str, Any]) -> None:
+        save_configuration(self.file, settings)
+        if "gpus" not in read_record(self.config):  # a later plain audit then takes the same network, and the cached features
+            update_record(self.config, {"gpus": 0})
+
+    def _listed(self, snapshot: Snapshot) -> Samples:
+        if not snapshot.complete:
+            return {}
+        name, model = self.model
+        # Half an array would change the range of values of the others.
+        growing = (path for path in snapshot.unfinished if may_become_sample(path) or ARRAY_SUFFIX.search(path.name))
+        unfinished = [path.relative_to(model["path"]).as_posix() for path in growing]
+        excluded = [*model.get("exclude", ()), *(f"/{glob.escape(file)}" for file in unfinished)]
+        model = model | {"exclude": excluded, "captions": "sidecar"}  # the first prompt may come at any time
+        model["training_sizes"] = self._sizes  # and so may the first sheet
+        try:
+            listed = list_made(name, model)
+        except VidmemError:
+            inputs = Inputs(model)
+            if any(not inputs.is_input(item.name, item) for item in footage_of(as_source(name, model))):
+                raise
+            return {}
+        samples = {}
+        for made in listed:
+            states = [snapshot.complete.get(Path(file)) for file in files_of(*made.item.place)]
+            if None not in states:  # else it has appeared after the snapshot
+                samples[_key_of(made, states)] = made
+        return samples
+
+    def _say_once(self, lines: list[str]) -> None:
+        for line in lines:
+            if line not in self._said:
+                print(line, file=sys.stderr)
+        self._said.update(lines)
+
+
+def _key_of(made: Made, states: list) -> str:
+    """The clip id is no part of the key: the samples of a prompt are numbered, so a new file may change the ids of others."""
+    given = [file_state(Item("", "", "folder", parse_place(path))) for path in made.inputs]
+    return repr((replace(made, item=replace(made.item, clip_id="")), made.item.read_as, states, given))
+
+
+def _kind_of(made: Made) -> Hashable:
+    """What the configuration may depend on in a sample. Configuring lists the training data, too slowly for each new file."""
+    item = made.item
+    if item.problem:
+        return "unread"
+    if not is_still(item):
+        return bool(item.caption), Path(item.path).suffix, item.read_as
+    # A grid stays whole if it copies a collage of the training data, which is decided file by file.
+    return bool(item.caption), tuple(aspect_ratios([item])), item.place if item.crop else None, item.read_as

@@ -1,0 +1,74 @@
+"""Check a single verdict: whether its audit is complete enough, and whether its rates keep the configured limits."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ..._audit.decide.answers import REPLAYS, AnswerRule, lacking_parts
+from ..._audit.report.phrases import lost_seconds, unsplit_files
+from ..._compat.older_audits import without_new_doubts
+from ..._metrics.registry import REGIONS
+from .rows import NOT_DEFINED, gate_row
+
+LIMITS = {
+    "memorized_rate": ("content", "memorized"),
+    "content_share": ("content", "share"),
+    "content_share_high": ("content", "high"),
+    "motion_share": ("motion", "share"),
+    "motion_share_high": ("motion", "high"),
+    "regions_share": (REGIONS, "share"),
+    "regions_share_high": (REGIONS, "high"),
+}
+"""Limit in the configuration -> kind, and part of its share."""
+
+
+def check_complete(verdict: Mapping[str, Any], before: Mapping[str, Any] | None = None) -> Iterator[dict]:
+    """Rows of the gate for models of which too much is missing: an audit that saw little cannot let a model through.
+
+    Args:
+        before: the verdict that the gate compares with. What its version did not look for is named, but passes.
+
+    Yields:
+        A row of COLUMNS that fails for each such model. A whole audit gives no row.
+    """
+    for name, model in verdict["models"].items():
+        if lacking := why_incomplete(verdict, model):
+            passes = before is not None and not why_incomplete(verdict, without_new_doubts(model, before))
+            yield gate_row(name, model, rule="missing", passes=passes, note="; ".join(lacking))
+
+
+def why_incomplete(verdict: Mapping[str, Any], model: Mapping[str, Any]) -> list[str]:
+    """What is missing of a model beyond `answer.missing` of its verdict, each as a sentence."""
+    training = model["training"] or {"n_clips": 1, "n_compared": 1}  # not known: nothing is held against it
+    listed, compared = training["n_clips"], training["n_compared"]
+    rule = AnswerRule(verdict["answer"]["margin"], verdict["answer"]["missing"])
+    found = lacking_parts(
+        {"ok": compared, "absent": listed - compared},
+        model["n_failed"],
+        model["n_prompts"],
+        rule,
+        model.get("unusable"),
+        model["prompted"],
+    )
+    found += [doubt] if (doubt := model.get("doubt")) and model["content"].get("answer") != REPLAYS else []
+    found += lost_seconds(model, rule.missing) if model["content"].get("answer") != REPLAYS else []
+    if (sheets := unsplit_files(model.get("coverage", {}))) and model["content"].get("answer") != REPLAYS:
+        found.append(f"{sheets} (--grid)")
+    return found
+
+
+def check_limits(verdict: Mapping[str, Any], limits: Mapping[str, float]) -> Iterator[dict]:
+    """Rows of the gate for limits that stand in the configuration. A share that is not defined fails.
+
+    Args:
+        limits: a key of LIMITS -> largest value that is let through.
+    """
+    for name, model in verdict["models"].items():
+        for limit, allowed in limits.items():
+            kind, part = LIMITS[limit]
+            value = model.get(kind, {}).get(part)
+            if isinstance(value, dict):
+                value = value["rate"]
+            passes, note = value is not None and value <= allowed, NOT_DEFINED if value is None else ""
+            yield gate_row(name, model, kind=kind, rule=limit, now=value, allowed=allowed, passes=passes, note=note)

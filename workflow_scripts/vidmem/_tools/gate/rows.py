@@ -1,0 +1,72 @@
+"""The rows of the gate's table, and their text for the terminal."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+import pandas as pd
+
+from ..._audit.report.notes import Model, review_notes
+from ..._audit.report.phrases import pairs_warnings, part_of, part_warning
+from ..._base.text import on_one_line, percent
+
+COLUMNS = ["model", "kind", "rule", "before", "now", "n", "counted", "new", "gone", "difference", "low", "high", "p",
+           "allowed", "passes", "note", "test"]  # fmt: skip
+NOT_DEFINED = "not checked: the rate is not defined"
+TOO_FEW = "too few to decide"
+NAMED = 3
+"""Most prompts of each verdict that an error names."""
+
+
+def gate_row(name: str, model: Mapping[str, Any], **cells: Any) -> dict:
+    """A row of the gate on a model; cells that are not given are empty."""
+    known = {"model": name, "n": model["n_prompts"], "counted": _counted(model)}
+    return dict.fromkeys(COLUMNS) | dict.fromkeys(("kind", "new", "gone", "test", "note"), "") | known | cells
+
+
+def _counted(model: Mapping[str, Any]) -> str:
+    """What the shares of a model are shares of."""
+    return "prompts" if model["prompted"] else "clips"
+
+
+def gate_text(table: pd.DataFrame, models: Mapping[str, Model] | None = None) -> str:
+    """The gate in words: a line for each row, and the prompts that replay now only. `models` are those of the new verdict."""
+    if table.empty:
+        return "Nothing to check: run vidmem gate VERDICT.json, or set gate.limits in the configuration."
+    models = models or {}
+    lines = [line for row in table.to_dict("records") for line in _lines(row, models.get(row["model"], {}).get("names", {}))]
+    for name, model in models.items():
+        lines += [f"      {on_one_line(name)}: {note.text}" for note in review_notes(model) if note.kind == "reviewed"]
+        if part := part_of(model):
+            lines.append(f"      {on_one_line(name)}: {part_warning(part)}")
+    lines += [f"      {warning}" for warning in pairs_warnings(models.values())]
+    passed = table["passes"].all()
+    scope = " on the searched part" * any(map(part_of, models.values()))
+    return "\n".join([*lines, f"The models pass the gate{scope}." if passed else "The models fail the gate."])
+
+
+def _lines(row: Mapping[str, Any], names: Mapping[str, str]) -> list[str]:
+    """A row of the gate in words. Where nothing was measured, its note says why."""
+    what = row["kind"] if row["rule"] == "against" and row["kind"] else row["rule"]
+    head = f"{'pass' if row['passes'] else 'FAIL'}  {on_one_line(row['model'])}, {what}: "
+    if pd.isna(row["now"]):
+        return [head + row["note"]]
+    if row["rule"] in ("new_copies", "new_sources"):
+        new = [f"      new: {on_one_line(names.get(name, name))}" for name in row["new"].split()]
+        return [f"{head}{row['note']}, allowed {row['allowed']:.0f}", *new]
+    if row["rule"] != "against":
+        return [f"{head}{percent(row['now'])}, allowed {percent(row['allowed'])}"]
+    counted = "samples" if row["counted"] == "clips" else row["counted"]  # the table keeps the word that programs read
+    change = f"{percent(row['before'])} -> {percent(row['now'])} of {row['n']} {counted} by score"
+    ends = f"difference {_points(row['low'])} to {_points(row['high'])} percentage points, allowed {_points(row['allowed'])}"
+    new = [f"      new: {on_one_line(names.get(name, name))}" for name in row["new"].split()]
+    lines = [f"{change}, {ends}, p = {row['p']:.3g} ({row['test']})", row["note"]]
+    if TOO_FEW in row["note"] and not row["passes"]:
+        lines.insert(0, f"more {counted} are flagged. That may be chance or a large rise, and the gate fails in doubt")
+    return [head + lines[0], *(f"      {line}" for line in lines[1:] if line), *new]
+
+
+def _points(share: float) -> str:
+    """A difference of shares in percentage points."""
+    return percent(share).removesuffix(" %")

@@ -1,0 +1,84 @@
+"""Whether two verdicts are on the same training data, whichever machines made them.
+
+Only bytes, names and counts show a difference. Decoded pixels and computed floats may differ between processors,
+so their digests count only where they are equal.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
+
+from ..._audit.report.notes import Model
+from ...errors import VidmemError
+
+DOUBT = "so it cannot be verified that both had the same corpus"
+LENGTH_TOLERANCE_S = 0.5
+"""The lengths of the same training videos may differ so much for each of them, because decoders estimate some."""
+
+
+def check_corpus(now: Mapping[str, Any], before: Mapping[str, Any], models: Sequence[tuple[Model, Model]]) -> str:
+    """Return a note on what cannot be verified; '' if the training data is known to be the same.
+
+    Args:
+        models: the pairs of their models that are compared.
+
+    Raises:
+        VidmemError: the training data is known to differ.
+    """
+    mine, theirs = now["provenance"], before["provenance"]
+    has_equal_files = _check_equal("hashes of files", ([_coverage(one).get("sha256") for one in pair] for pair in models))
+    if mine["corpus_sha256"] and mine["corpus_sha256"] == theirs["corpus_sha256"]:
+        return ""
+    _check_sizes(models)
+    if "corpus" in mine and "corpus" in theirs:
+        return _check_identities(mine["corpus"], theirs["corpus"], has_equal_files)
+    if has_equal_files:
+        return "the corpus is recognized by the hashes of its files, which leave out names, captions and splits"
+    return f"one verdict has no hashes of its training files, and may be of another processor, {DOUBT}"
+
+
+def _check_identities(mine: Mapping[str, Any], theirs: Mapping[str, Any], has_equal_files: bool) -> str:
+    _check_equal("hashes of names, captions, splits and statuses", [(mine["items_sha256"], theirs["items_sha256"])])
+    if mine["pixels_sha256"] == theirs["pixels_sha256"]:
+        return ""
+    is_hashed = _check_equal("hashes of files and of how they are read", [(mine["files_sha256"], theirs["files_sha256"])])
+    if has_equal_files or (is_hashed and mine["has_all_files"]):
+        return ""
+    return f"the decoded pixels differ, as they may on another machine, and not all training files were hashed, {DOUBT}"
+
+
+def _check_sizes(models: Sequence[tuple[Model, Model]]) -> None:
+    for key, what in (("n_clips", "numbers of training items"), ("n_compared", "numbers of compared training items")):
+        _check_equal(what, ([(one["training"] or {}).get(key) for one in pair] for pair in models))
+    for one, other in models:
+        mine, theirs = _measured_seconds(one), _measured_seconds(other)
+        if mine is None or theirs is None or _coverage(one)["mode"] != _coverage(other)["mode"]:
+            continue
+        if abs(mine - theirs) > LENGTH_TOLERANCE_S * one["training"]["n_compared"]:
+            raise _refusal("seconds of training video", mine, theirs)
+
+
+def _measured_seconds(model: Model) -> float | None:
+    training = _coverage(model).get("training") or {}
+    return None if training.get("estimated") else training.get("present_s")
+
+
+def _coverage(model: Model) -> Mapping[str, Any]:
+    return model.get("coverage", {})
+
+
+def _check_equal(what: str, pairs: Iterable[Sequence[object]]) -> bool:
+    """Refuse a pair of values that differ, and return whether all are known. None is an unknown value."""
+    are_known = True
+    for mine, theirs in pairs:
+        if mine is None or theirs is None:
+            are_known = False
+        elif mine != theirs:
+            raise _refusal(what, mine, theirs)
+    return are_known
+
+
+def _refusal(what: str, mine: object, theirs: object) -> VidmemError:
+    got = f"other {what}: {mine!s:.16} and {theirs!s:.16}"
+    return VidmemError("verdicts on one corpus", got, "against: corpus", "audit both models against one corpus")

@@ -1,0 +1,95 @@
+"""The video paper's thresholds, and its motion score of a pair."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from functools import lru_cache
+from typing import NamedTuple
+
+import numpy as np
+
+from ..._audit.extract.clip_features import ClipFeatures
+from ..._audit.search.exact_motion import MotionBlock, pair_match
+from ..._audit.search.motion_matches import block_of
+from ..._metrics.motion_rule import MotionRule
+from ..method.motion import ALL_PIXELS
+from ..method.natural_motion import MIN_ENTROPY, MIN_MAGNITUDE, PAPER_FILTER
+
+THRESHOLDS = {"content": 0.4, "motion": 0.5}
+"""The paper calls a sample memorized if its GSSCD, or its OFS-3, is above these."""
+SCORES = {"content": "gsscd", "motion": "ofs"}
+"""Kind -> its column in a table of pairs."""
+RULE = MotionRule(k=3, cosine=ALL_PIXELS, filter=PAPER_FILTER)
+FILTERED_SCORE = 0.0
+"""The score of a pair without any window that the filter keeps. The paper leaves it open."""
+FILTER_NOTE = (
+    f"The natural motion filter (NMF) drops frames below {MIN_ENTROPY:g} bit of entropy or {MIN_MAGNITUDE:g} of the diagonal, "
+    f"and a pair without any window left scores {FILTERED_SCORE:g}; the paper does not state these values."
+)
+CLIPS_IN_MEMORY = 128
+
+
+class PairMotion(NamedTuple):
+    """OFS-k of a pair with the filter and without; NaN if a clip has fewer than k flow fields.
+
+    Attributes:
+        query_flow, reference_flow: the first fields of the best windows; of the rejected ones if `is_pan`.
+        is_pan: whether the pair would be above the threshold, but for the filter's test of entropy.
+    """
+
+    ofs: float = np.nan
+    ofs_unfiltered: float = np.nan
+    query_flow: int = -1
+    reference_flow: int = -1
+    is_pan: bool = False
+
+
+def pair_motion(pairs: Iterable[tuple[str, str]], flows: Sequence[ClipFeatures], k: int = RULE.k) -> list[PairMotion]:
+    """Equations 3 to 5 for pairs of clips, by the code of the audit's search. No two sets of `flows` may share an id."""
+    rule = replace(RULE, k=k)
+    owners = {name: features for features in flows for name in features.spans}
+
+    @lru_cache(CLIPS_IN_MEMORY)
+    def block(name: str) -> MotionBlock:
+        return block_of(owners[name], [name], rule)
+
+    return [_scored(block(one), block(other), rule) if {one, other} <= owners.keys() else PairMotion() for one, other in pairs]
+
+
+def _scored(first: MotionBlock, second: MotionBlock, rule: MotionRule) -> PairMotion:
+    plain = pair_match(first, 0, second, rule, None)
+    if plain.score is None:
+        return PairMotion()
+    kept = pair_match(first, 0, second, rule, rule.filter.sides)
+    score = FILTERED_SCORE if kept.score is None else kept.score
+    reasons = {_why_natural(first, plain.query_pair), _why_natural(second, plain.reference_pair)} - {""}
+    is_pan = reasons == {"entropy"} and plain.score > THRESHOLDS["motion"] >= score
+    shown = plain if is_pan else kept
+    return PairMotion(score, plain.score, shown.query_pair, shown.reference_pair, is_pan)
+
+
+def _why_natural(clip: MotionBlock, number: int) -> str:
+    """Why the filter drops the window that starts at a frame pair of a block's only clip; '' if it does not."""
+    numbers = clip.numbers.get(clip.clip_ids[0])
+    return str(clip.natural[number if numbers is None else np.searchsorted(numbers, number)])
+
+
+def flow_method(flows: Iterable[ClipFeatures]) -> str:
+    """The estimator and the grid of stored flows, such as 'raft-large, 16 x 16 cells'; '' if there are none."""
+    for features in flows:
+        if features.provenance:
+            height, width = features.of("").shape[2:]
+            return f"{features.provenance.split()[0]}, {height} x {width} cells"
+    return ""
+
+
+def content_method(computed_by: str, frames: str) -> str:
+    """The preset of SSCD without the hash of its weights, and the frames that were compared."""
+    return ", ".join(filter(None, (computed_by.rpartition(" ")[0], frames)))
+
+
+def methods_note(content: Iterable[str], motion: Iterable[str]) -> str:
+    """What computed the scores of a table, from the texts of content_method and flow_method."""
+    methods = {"Descriptors": sorted({*content} - {""}), "Optical flow": sorted({*motion} - {""})}
+    return " ".join(f"{what}: {'; '.join(names)}." for what, names in methods.items() if names)
