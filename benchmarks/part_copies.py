@@ -25,8 +25,8 @@ from vidmem._base.seeding import random_stream
 from vidmem._config.completion import complete_config
 from vidmem._config.schema import load_schema
 from vidmem._config.strict_yaml import read_strictly
-from vidmem._datasets.listing import list_corpus
 from vidmem._datasets.reading import read_clips
+from vidmem._listing.corpus import list_corpus
 
 MADE = (*INSETS, *PARTS, "object")
 SEED = "collage"  # not the seed of the controls, so that no clip is one of them

@@ -30,6 +30,7 @@ rule find_sources:
         negatives=config["calibration"]["negatives"],
         seed=config["seed"],
         first_pass=config.get("first_pass", False),
+        regularization=REGULARIZATION_CODE,
         code=digest_of("find_sources"),
     script:
         "../workflow_scripts/find_sources.py"

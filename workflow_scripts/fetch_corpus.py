@@ -4,7 +4,7 @@ from pathlib import Path
 
 from vidmem._base.logs import start_logging
 from vidmem._base.store import save_json
-from vidmem._datasets.hub_datasets import fetch_source
+from vidmem._listing.hub_datasets import fetch_source
 
 
 def fetch_corpus(source: dict, destination: Path) -> None:

@@ -14,7 +14,7 @@ from vidmem._base.logs import start_logging
 from vidmem._base.store import save_csv, save_text
 from vidmem._config.coverage import has_only_pairs
 from vidmem._datasets.arrays.range_words import range_in_words, range_of_item
-from vidmem._datasets.whole_file import item_of_file
+from vidmem._listing.whole_file import item_of_file
 from vidmem._metrics.registry import KINDS
 from vidmem._tools.find.found_clips import LIMITS, answer_lines, found_page
 from vidmem._tools.find.found_file import find_in_corpus

@@ -9,7 +9,7 @@ from vidmem._audit.pipeline.listed_videos import training_videos
 from vidmem._audit.pipeline.records import Settings, Video
 from vidmem._audit.pipeline.resumed_shard import ResumedShard, ShardJob, item_keys
 from vidmem._audit.pipeline.settings import start_job
-from vidmem._datasets.kept_listing import KeptListing
+from vidmem._listing.kept_listing import KeptListing
 
 
 def read_corpus(

@@ -9,8 +9,8 @@ from vidmem._audit.pipeline.settings import start_job
 from vidmem._base.clip_shards import ClipShards
 from vidmem._base.identity import shard_of
 from vidmem._base.logs import LOGGER
-from vidmem._datasets.samples.listing import list_made, stray_files
-from vidmem._datasets.samples.reading import with_targets
+from vidmem._listing.samples.listing import list_made, stray_files
+from vidmem._listing.samples.reading import with_targets
 
 
 def read_generated(corpus: str, model: str, spec: dict, shard: int, shards: int, output, settings=None) -> None:

@@ -24,8 +24,8 @@ from vidmem._config.completion import complete_config
 from vidmem._config.schema import load_schema
 from vidmem._datasets.formats.shapes import draw_shapes
 from vidmem._datasets.items.item import Item
-from vidmem._datasets.listing import list_corpus
 from vidmem._datasets.reading import read_clips
+from vidmem._listing.corpus import list_corpus
 
 from . import ROOT
 

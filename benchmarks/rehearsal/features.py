@@ -27,9 +27,9 @@ from vidmem._base.seeding import random_stream
 from vidmem._base.store import load_table
 from vidmem._compat.forwarding.old_synthetic import GROUP, SyntheticCorpus, load_spectrum
 from vidmem._datasets.items.item import Item
-from vidmem._datasets.kept_listing import KeptListing
 from vidmem._datasets.reading import Wanted
 from vidmem._datasets.recording import Recording
+from vidmem._listing.kept_listing import KeptListing
 from vidmem._metrics.background import GRID
 
 from . import corpus

@@ -69,7 +69,7 @@ def test_the_plan_of_a_run_loads_no_heavy_package():
 
 def test_folders_and_samples_are_listed_with_the_standard_library():
     """The workflow lists them at every start."""
-    for name in ("_datasets/samples/listing", "_datasets/listing", "_workflow/setup/sides"):
+    for name in ("_listing/samples/listing", "_listing/corpus", "_workflow/setup/sides"):
         assert {package.partition(".")[0] for package in loads(SCRIPTS / f"vidmem/{name}.py")} - sys.stdlib_module_names == (
             {"yaml"} if name == "_workflow/setup/sides" else set()
         )

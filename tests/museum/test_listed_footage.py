@@ -4,7 +4,7 @@ import os
 
 import pytest
 
-from vidmem._datasets.listing import digest_shards
+from vidmem._listing.corpus import digest_shards
 
 COMMON = {"root": None, "recover": None, "repository": None, "revision": None, "fetch": [], "split": "member", "fps": 8,
           "windows": 1, "fit": "crop", "captions": "sidecar"}  # fmt: skip

@@ -5,7 +5,7 @@ import struct
 import numpy as np
 
 from trainer_folders import grid
-from vidmem._datasets.samples.listing import list_made
+from vidmem._listing.samples.listing import list_made
 from vidmem._workflow.setup.folder_audit import completed_config, with_source_keys
 from vidmem._workflow.setup.sides import add_keys, settle
 

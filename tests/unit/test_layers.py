@@ -22,6 +22,7 @@ LAYERS = (
     ("_weights", "_video"),
     ("_video_paper/method",),
     ("_datasets", "_metrics"),
+    ("_listing",),
     ("_models",),
     ("_compat/wrong_models",),
     ("_audit/align",),
@@ -117,7 +118,7 @@ def test_no_two_folders_import_each_other(root):
 
 def test_contributors_are_shown_every_package(root):
     table = (root / "CONTRIBUTING.md").read_text().partition("### The packages")[2].partition("###")[0]
-    shown = {name for cell in re.findall(r"^\| (`.*?) \|", table, re.MULTILINE) for name in re.findall(r"`(\w+)`", cell)}
+    shown = {name for cell in re.findall(r"^\|[^|]*\| (`.*?) \|", table, re.MULTILINE) for name in re.findall(r"`(\w+)`", cell)}
     assert shown == {package.partition("/")[0] for layer in LAYERS[:-1] for package in layer}
 
 
@@ -166,12 +167,13 @@ def test_what_is_wrong_is_found(tmp_path, files, up, round_about):
     assert (upward(arrows), circles(arrows)) == (up, round_about)
 
 
-def test_only_families_and_former_modules_are_imported_by_name(root):
+def test_only_families_listings_and_former_modules_are_imported_by_name(root):
     """An import by name is no arrow that is seen above."""
     library = root / "workflow_scripts/vidmem"
     named = {name for name, path in modules_of(library).items() if "import_module" in path.read_text(encoding="utf-8")}
     assert named == {
         "_base/lazy_names",
+        "_datasets/listing_calls",
         "_models/families/records",
         "_compat/saved_names",
         "_models/pipeline_classes",

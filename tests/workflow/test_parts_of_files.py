@@ -11,7 +11,7 @@ import vidmem
 from long_videos import seconds, write
 from robot_sets import robot_set
 from trainer_folders import encoded, fill, view
-from vidmem._datasets.listing import list_corpus
+from vidmem._listing.corpus import list_corpus
 from vidmem._workflow.setup.folder_audit import completed_config, write_audit
 from vidmem._workflow.setup.sides import settle
 

@@ -26,8 +26,8 @@ from vidmem._api.inputs import many_items
 from vidmem._audit.extract import indexing
 from vidmem._audit.report.phrases import THREE_WORDS
 from vidmem._cli.command import snakemake_call
-from vidmem._datasets.own_layouts import list_folder
 from vidmem._datasets.reading import read_item
+from vidmem._listing.own_layouts import list_folder
 from vidmem._workflow.estimate.dry_run import parse_job_stats
 from workflow_helpers import ROOT
 

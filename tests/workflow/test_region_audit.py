@@ -30,8 +30,8 @@ def make_clips(folder, schema) -> Box:
     """Two clips: one shows a training clip small on a held-out picture, the other that picture alone. Returns the place."""
     from vidmem._audit.calibrate.region_controls import part_copy
     from vidmem._audit.report.exhibits.playable_clips import save_mp4
-    from vidmem._datasets.listing import list_corpus
     from vidmem._datasets.reading import read_clips
+    from vidmem._listing.corpus import list_corpus
 
     corpus = complete_config(config_in(folder, "parts.yaml"), schema)["corpora"]["sharp"]
     clips = {row["caption"]: frames for row, frames in read_clips(corpus, "sharp", list_corpus(corpus["sources"]))}

@@ -3,6 +3,8 @@
 import ast
 import re
 
+import pytest
+
 from vidmem._base.code_digest import digest_script, imported_modules, relative_imports, script_modules
 from vidmem._models.families.records import family_modules
 
@@ -20,6 +22,31 @@ def test_the_modules_behind_a_stage_are_found_by_its_imports(root):
     assert {"_base/identity", "_base/seeding", "_models/generation/guidance", "_models/families/lavie"} <= set(generation)
     assert not [module for module in generation if module.startswith("_audit")]
     assert "_invmm/method/engine" in script_modules(root / "workflow_scripts", "invert_images")
+
+
+AFTER_THE_SEARCH = {
+    "collection", "decide", "hidden", "judge_detectors", "make_exhibits", "save_clips", "show_literature", "write_content",
+    "write_duplicates", "write_report", "write_verdict",
+}  # fmt: skip
+"""Scripts that may list a folder, or read the names of samples. No search or verification takes their outputs."""
+NAMES_OF_SOURCES = {"source_names", "timed_names", "source_column", "folders/caption_lists", "folders/named_files"}
+"""The modules of the listing that name the training sources, which is the job of find_sources."""
+
+
+def test_no_guess_about_folders_is_behind_a_search_or_a_verification(root):
+    scripts = {script for text in rules_of(root).values() for script in re.findall(r'digest_of\("(\w+)"', text)}
+    assert {"search_content", "search_motion", "verify_matches", "find_sources"} <= scripts
+    for script in scripts - AFTER_THE_SEARCH:
+        modules = script_modules(root / "workflow_scripts", script)
+        of_listing = {module.removeprefix("_listing/") for module in modules if module.startswith("_listing/")}
+        assert of_listing <= (NAMES_OF_SOURCES if script == "find_sources" else set()), script
+
+
+@pytest.mark.parametrize("script", ["collection", "show_literature", "write_duplicates", "write_verdict"])
+def test_the_guesses_about_folders_are_behind_a_job_that_lists(root, script):
+    assert {"_listing/folders/folder", "_listing/trainers/step_numbers"} <= set(
+        script_modules(root / "workflow_scripts", script)
+    )
 
 
 def test_the_modules_of_all_families_are_behind_what_loads_a_model(root):

@@ -10,7 +10,7 @@ from footage import write_video
 from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._base.store import load_array, save_array, save_table
 from vidmem._datasets.clip_frames import Frames
-from vidmem._datasets.listing import find_items
+from vidmem._datasets.listing_calls import find_items
 from vidmem.errors import VidmemError
 
 

@@ -10,8 +10,8 @@ from footage import picture, read_video, rotate_mp4, write_audio, write_video
 from vidmem._datasets.formats.gameplay import record_game
 from vidmem._datasets.items.item import Item, Place
 from vidmem._datasets.items.places import resolve_path
-from vidmem._datasets.listing import digest_shards, list_corpus, list_source
 from vidmem._datasets.reading import read_item
+from vidmem._listing.corpus import digest_shards, list_corpus, list_source
 from vidmem._video.decode import read_image
 from vidmem._video.frames import crop_fraction, fit_frames
 from vidmem._video.information import frame_information

@@ -8,9 +8,9 @@ import pytest
 from list_forms import FORMS, ROWS, UNCLEAR, save
 from vidmem._audit.calibrate.labels import listed_labels
 from vidmem._datasets.items.item import file_state
-from vidmem._datasets.listing import list_source
-from vidmem._datasets.samples.listing import list_made
-from vidmem._datasets.samples.provenance import provenance_of
+from vidmem._listing.corpus import list_source
+from vidmem._listing.samples.listing import list_made
+from vidmem._listing.samples.reading import provenance_of
 from vidmem._models.prompts.prompt_lists import load_prompt_list
 from vidmem.errors import VidmemError
 

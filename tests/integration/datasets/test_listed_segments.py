@@ -9,11 +9,11 @@ from long_videos import write
 from robot_sets import counting, numbers_of
 from trainer_folders import fill, folder_source, footage
 from training_sets import examples_in
-from vidmem._datasets.examples.assembly import UNTIMED, Examples
-from vidmem._datasets.listing import list_source
 from vidmem._datasets.reading import Wanted, read_items
 from vidmem._datasets.recording import Recording
-from vidmem._datasets.source_column import column_values
+from vidmem._listing.corpus import list_source
+from vidmem._listing.examples.assembly import UNTIMED, Examples
+from vidmem._listing.source_column import column_values
 from vidmem._tools.duplicates.deletable import verdicts
 from vidmem._tools.split.files import audit_command
 from vidmem._workflow.setup.duplicate_settings import settings_of_sides

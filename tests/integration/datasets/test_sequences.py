@@ -9,11 +9,11 @@ from PIL import Image
 from PIL.PngImagePlugin import PngInfo
 
 from trainer_folders import animated, encoded, fill, folder_source, footage, pan, photograph, read_all, view
-from vidmem._datasets.folders.sequences import OF_CAMERAS
 from vidmem._datasets.layouts import is_still
-from vidmem._datasets.listing import digest_shards, list_source
 from vidmem._datasets.reading import Wanted
 from vidmem._datasets.recording import Recording
+from vidmem._listing.corpus import digest_shards, list_source
+from vidmem._listing.folders.sequences import OF_CAMERAS
 
 NAMES = ("{:05}.png", "{}.png", "frame_{:03}.jpg", "ComfyUI_{:05}_.png", "take2-{}_64x64.webp")
 

@@ -5,7 +5,7 @@ import pytest
 from films import SHARDS
 from footage import write_video
 from vidmem._datasets.items.item import shard_of_clip
-from vidmem._datasets.listing import digest_shards, list_corpus
+from vidmem._listing.corpus import digest_shards, list_corpus
 
 
 def test_shards_hold_every_item_once(films):
@@ -66,7 +66,7 @@ def test_the_main_process_lists_without_the_libraries_that_decode(root):
     import subprocess
     import sys
 
-    code = "import sys; import vidmem._datasets.listing; print(sorted({'numpy', 'pandas', 'av', 'cv2'} & set(sys.modules)))"
+    code = "import sys; import vidmem._listing.corpus; print(sorted({'numpy', 'pandas', 'av', 'cv2'} & set(sys.modules)))"
     result = subprocess.run(
         [sys.executable, "-c", code], cwd=root / "workflow_scripts", capture_output=True, text=True, check=True
     )

@@ -5,8 +5,8 @@ import pytest
 
 from vidmem._audit.extract.indexing import indexed_rows
 from vidmem._compat.older_audits import with_other_reading
-from vidmem._datasets.listing import listed_items
 from vidmem._datasets.reading import wanted_of
+from vidmem._listing.corpus import listed_items
 from vidmem._workflow.setup.folder_audit import audit_of, completed_config
 from vidmem._workflow.setup.sides import add_keys, settle
 from volumes import save_slices, volume

@@ -10,8 +10,9 @@ import pytest
 
 from footage import picture, read_video, write_video
 from vidmem._base.identity import video_of
-from vidmem._datasets.listing import digest_shards, find_items, list_corpus, list_source, spread_item
+from vidmem._datasets.listing_calls import find_items
 from vidmem._datasets.reading import read_clips, read_item
+from vidmem._listing.corpus import digest_shards, list_corpus, list_source, spread_item
 from vidmem._models.prompts.curation import static_signals
 
 FRAMES, RATE = 8, 8.0  # a window lasts one second

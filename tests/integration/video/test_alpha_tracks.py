@@ -6,7 +6,7 @@ import pytest
 
 from alpha_videos import cut_outs, write_alpha
 from trainer_folders import footage, read_all
-from vidmem._datasets.folders.contents import glimpses
+from vidmem._datasets.contents import glimpses
 from vidmem._datasets.reading import Wanted
 from vidmem._datasets.recording import Recording
 from vidmem._video.decode import Window, read_windows

@@ -9,7 +9,7 @@ from long_videos import write
 from sweeps import slow_except
 from trainer_folders import encoded, fill, grid, pan, view
 from vidmem._datasets.reading import Wanted, read_items
-from vidmem._datasets.samples.listing import digest_made, list_made
+from vidmem._listing.samples.listing import digest_made, list_made
 from vidmem._video.sheets import all_layouts
 
 

@@ -146,7 +146,7 @@ def test_a_decoder_that_holds_too_many_frames_is_stopped(tmp_path, monkeypatch):
 READER = """
 import json, resource, sys
 from vidmem._datasets.recording import Recording
-from vidmem._datasets.listing import list_source
+from vidmem._listing.corpus import list_source
 from vidmem._datasets.reading import Wanted, read_items
 import cv2, psutil
 cv2.setNumThreads(0)

@@ -11,8 +11,8 @@ from labelled_sheets import KINDS, least_overlap, sheet, subplots
 from long_videos import write
 from trainer_folders import encoded, fill, view
 from vidmem._audit.report.coverage import unsplit_sheets
-from vidmem._datasets.samples.listing import digest_made, list_made
-from vidmem._datasets.samples.provenance import provenance_of
+from vidmem._listing.samples.listing import digest_made, list_made
+from vidmem._listing.samples.reading import provenance_of
 from vidmem._workflow.setup.inventory import folder_lines
 
 

@@ -13,10 +13,10 @@ from PIL import Image
 from footage import as_stored, read_video
 from numbered_footage import SIZE, as_avi_track, encode, hide_sound, mux_sound, numbers_in, pack_b_frames, still_stream
 from vidmem._datasets.availability import hash_of, listed_otherwise
-from vidmem._datasets.listing import list_source
 from vidmem._datasets.reading import read_item
-from vidmem._datasets.samples.listing import list_made
-from vidmem._datasets.samples.reading import read_made
+from vidmem._listing.corpus import list_source
+from vidmem._listing.samples.listing import list_made
+from vidmem._listing.samples.reading import read_made
 from vidmem._video.decode import Window, read_image, read_windows
 from vidmem._video.reader import open_video
 from vidmem.errors import ClipError

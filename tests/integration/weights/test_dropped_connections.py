@@ -18,7 +18,7 @@ COMMIT = "a" * 40
 FETCH = f"""
 import time
 time.sleep = lambda seconds: None
-from vidmem._datasets.hub_datasets import fetch_source
+from vidmem._listing.hub_datasets import fetch_source
 from vidmem.errors import VidmemError
 from vidmem._models.download import download
 source = {{"name": "films", "repository": "org/data", "revision": "{COMMIT}", "path": "data", "fetch": []}}

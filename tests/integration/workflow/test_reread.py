@@ -8,7 +8,7 @@ from alpha_videos import cut_outs, write_alpha
 from trainer_folders import folder_source, read_all
 from vidmem._base.clip_table import clip_table
 from vidmem._base.store import save_table
-from vidmem._datasets.listing import list_corpus
+from vidmem._listing.corpus import list_corpus
 from vidmem._video import reader
 from vidmem._workflow.reread import corpus_files, has_other_pixels, suspects_of
 

@@ -10,7 +10,7 @@ from PIL import Image
 from vidmem._cli.arguments import parse
 from vidmem._cli.command import snakemake_call
 from vidmem._cli.follow_options import check_follow
-from vidmem._datasets.samples.listing import list_made
+from vidmem._listing.samples.listing import list_made
 from vidmem._workflow.setup import given_sets
 from vidmem._workflow.setup.folder_audit import completed_config, footage_of
 from vidmem._workflow.setup.sides import settle

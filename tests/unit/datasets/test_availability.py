@@ -17,8 +17,8 @@ from vidmem._base.statistics import IntervalRule
 from vidmem._datasets.availability import locate_item
 from vidmem._datasets.items.item import Place
 from vidmem._datasets.items.places import resolve_path
-from vidmem._datasets.listing import digest_shards, list_corpus, list_source
 from vidmem._datasets.reading import read_clips, read_item
+from vidmem._listing.corpus import digest_shards, list_corpus, list_source
 from vidmem.errors import ClipError, VidmemError
 
 
@@ -162,7 +162,7 @@ def test_a_repository_is_listed_by_its_pin_and_read_only_when_fetched(tmp_path, 
 
 
 def test_patterns_of_a_repository(tmp_path):
-    from vidmem._datasets.hub_datasets import wanted_files
+    from vidmem._listing.hub_datasets import wanted_files
 
     for path, patterns in {
         "data": ["data/*"], ".": ["*"], "a/l.csv": ["a/l.csv"], "a/00000.tar": ["a/00000.tar", "a/00000.parquet"],
@@ -178,7 +178,7 @@ PARTS = {f"data/train-0000{number}-of-00005.parquet": b"part %d" % number for nu
 
 def test_what_is_fetched_is_recorded(tmp_path, monkeypatch):
     from fetch_corpus import fetch_corpus
-    from vidmem._datasets import hub_datasets
+    from vidmem._listing import hub_datasets
 
     asked = []
     files = {"data/a.csv": b"path\n", "README.md": b"not wanted"}
@@ -203,7 +203,7 @@ UNWHOLE = {
 def test_a_part_of_a_data_set_is_not_the_whole(tmp_path, monkeypatch, case):
     """Neither for the fetch stage without a network nor for the jobs that read it."""
     from fetch_corpus import fetch_corpus
-    from vidmem._datasets.hub_datasets import located
+    from vidmem._listing.hub_datasets import located
 
     files, listed, message = UNWHOLE[case]
     fill_cache(tmp_path / "hub", monkeypatch, files, listed)
@@ -217,7 +217,7 @@ def test_a_part_of_a_data_set_is_not_the_whole(tmp_path, monkeypatch, case):
 
 
 def test_a_whole_data_set_is_found_without_a_network(tmp_path, monkeypatch):
-    from vidmem._datasets.hub_datasets import fetch_source, located
+    from vidmem._listing.hub_datasets import fetch_source, located
 
     folder = fill_cache(tmp_path / "hub", monkeypatch, PARTS, SIZES | {"README.md": 99})
     assert fetch_source(HUB) == (folder, SIZES)
@@ -243,7 +243,7 @@ def test_a_wrong_file_at_one_place_hides_no_right_one(tmp_path):
 def test_what_cannot_be_fetched_says_what_to_do(monkeypatch):
     from huggingface_hub.errors import GatedRepoError, LocalEntryNotFoundError
 
-    from vidmem._datasets import hub_datasets
+    from vidmem._listing import hub_datasets
 
     source = {"name": "hub", "repository": "some/thing", "revision": "a" * 40, "path": "data", "fetch": []}
     for error, message in (

@@ -9,8 +9,8 @@ import pytest
 
 from footage import write_video
 from packed_footage import pixels, png, read, source_of
-from vidmem._datasets.listing import list_source
 from vidmem._datasets.reading import read_item
+from vidmem._listing.corpus import list_source
 from vidmem.errors import VidmemError
 
 

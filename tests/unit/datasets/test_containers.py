@@ -11,7 +11,7 @@ import pytest
 
 from footage import write_video
 from packed_footage import pixels, png, read, source_of
-from vidmem._datasets.listing import digest_shards, list_corpus, list_source
+from vidmem._listing.corpus import digest_shards, list_corpus, list_source
 from vidmem.errors import VidmemError
 
 

@@ -8,7 +8,7 @@ from footage import write_video
 from packed_footage import read, source_of
 from vidmem._datasets.availability import locate_item
 from vidmem._datasets.items.item import USUAL_VIDEOS, file_state
-from vidmem._datasets.listing import digest_shards, list_source
+from vidmem._listing.corpus import digest_shards, list_source
 
 ROWS = {
     "kinetics": ({"label": "a run", "youtube_id": "x", "time_start": 1, "time_end": 11}, "train/a_run/x_000001_000011"),

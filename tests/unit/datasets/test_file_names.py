@@ -8,9 +8,9 @@ from footage import write_video
 from hostile_names import NAMES, UNDECODABLE
 from vidmem._base.clip_table import clip_table
 from vidmem._base.store import load_table, save_table
-from vidmem._datasets.samples.listing import digest_made, list_made
-from vidmem._datasets.samples.provenance import file_of
-from vidmem._datasets.samples.reading import read_made, with_targets
+from vidmem._datasets.sample_provenance import file_of
+from vidmem._listing.samples.listing import digest_made, list_made
+from vidmem._listing.samples.reading import read_made, with_targets
 
 
 def table(tmp_path, path, captions="none"):

@@ -12,8 +12,8 @@ from PIL import Image
 
 import small_data
 from footage import picture, write_video
-from vidmem._datasets.listing import digest_shards, list_corpus, list_source
 from vidmem._datasets.reading import read_item
+from vidmem._listing.corpus import digest_shards, list_corpus, list_source
 from vidmem.errors import VidmemError
 
 

@@ -15,9 +15,9 @@ from vidmem._base.store import load_array, load_table, load_tables
 from vidmem._config.completion import complete_config
 from vidmem._config.schema import load_schema
 from vidmem._datasets.clip_frames import Frames
-from vidmem._datasets.hub_datasets import wanted_files
-from vidmem._datasets.kept_listing import KeptListing
-from vidmem._datasets.listing import digest_shards
+from vidmem._listing.corpus import digest_shards
+from vidmem._listing.hub_datasets import wanted_files
+from vidmem._listing.kept_listing import KeptListing
 from vidmem._workflow.registries import registered_names
 from vidmem.errors import VidmemError
 from vidmem.extend import (

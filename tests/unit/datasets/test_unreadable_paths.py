@@ -11,7 +11,7 @@ from footage import write_video
 from packed_footage import png, read, source_of
 from permissions import ordinary_user
 from vidmem._datasets.items.item import file_state
-from vidmem._datasets.listing import digest_shards, list_source
+from vidmem._listing.corpus import digest_shards, list_source
 from vidmem._video.decode import PICTURE_FORMATS
 from vidmem._video.further_images import FURTHER_IMAGES
 from vidmem.errors import VidmemError

@@ -8,9 +8,9 @@ from PIL import Image
 from refusals import refused
 from small_data import write_clip
 from vidmem._datasets import reading
-from vidmem._datasets.listing import list_corpus
-from vidmem._datasets.samples.listing import list_made
-from vidmem._datasets.samples.reading import read_made
+from vidmem._listing.corpus import list_corpus
+from vidmem._listing.samples.listing import list_made
+from vidmem._listing.samples.reading import read_made
 from vidmem._video import decode, display
 from vidmem._video.internal_errors import InternalErrors
 

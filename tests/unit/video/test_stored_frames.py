@@ -9,8 +9,8 @@ from vidmem._audit.pipeline.listed_videos import training_videos
 from vidmem._audit.pipeline.records import Settings
 from vidmem._base.store import CheckedArray, save_array
 from vidmem._datasets.clip_frames import Frames
-from vidmem._datasets.listing import list_source
 from vidmem._datasets.reading import read_clips
+from vidmem._listing.corpus import list_source
 
 CORPUS = {"frames": 1, "size": [256, 256], "min_information": 0}
 

@@ -11,10 +11,10 @@ from pillow_heif import from_pillow
 
 from footage import picture, read_video, write_video
 from packed_footage import source_of
-from vidmem._datasets.folders.contents import first_frame
+from vidmem._datasets.contents import first_frame
 from vidmem._datasets.items.item import Item, Place
-from vidmem._datasets.listing import list_source
 from vidmem._datasets.reading import read_item
+from vidmem._listing.corpus import list_source
 from vidmem._video.track_metadata import SEGMENT, TRACK, TRACK_LIST, VIDEO, matroska_elements
 
 SIZE, HIDDEN = (48, 96), 16  # a picture of 64 columns between two black borders

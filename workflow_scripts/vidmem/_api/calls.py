@@ -36,15 +36,15 @@ from .._config.audit import Audit
 from .._config.completion import over_preset
 from .._config.coverage import why_not_whole
 from .._datasets.arrays.range_words import range_in_words, range_of_item
-from .._datasets.folders.tiff_pages import TIFF_PAGES
 from .._datasets.items.item import UNREAD
 from .._datasets.items.places import parse_part
 from .._datasets.layouts import is_still
-from .._datasets.listing import list_corpus
-from .._datasets.samples.first_frames import checked_folder
-from .._datasets.samples.listing import list_made
-from .._datasets.samples.skipped_stages import not_done_for_files
-from .._datasets.source_names import AUTO, CHOICES
+from .._listing.corpus import list_corpus
+from .._listing.folders.tiff_pages import TIFF_PAGES
+from .._listing.samples.first_frames import checked_folder
+from .._listing.samples.listing import list_made
+from .._listing.samples.skipped_stages import not_done_for_files
+from .._listing.source_names import AUTO, CHOICES
 from .._metrics.registry import RECOMMENDED_MOTION, metrics_of
 from .._weights.fetch import user_weights
 from .._workflow.setup.first_pass import with_chosen_first_pass

@@ -20,7 +20,7 @@ from .._base.levels import keys_of_side
 from .._base.shards import LISTED
 from .._base.store import load_csv
 from .._config.audit import Audit
-from .._datasets.source_names import AUTO
+from .._listing.source_names import AUTO
 from .._tools.duplicates.files import save_duplicates
 from .._tools.duplicates.kept_files import FILES
 from .._tools.duplicates.search import pairs_of_part

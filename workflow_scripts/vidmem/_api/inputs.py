@@ -17,8 +17,8 @@ from PIL import Image, ImageSequence
 from .._base.identity import slug
 from .._base.machine.faults import raise_if_machine_fault
 from .._base.machine.system import WINDOWS, legal_name, stand_in
-from .._datasets.folders.tree import is_hidden, is_packed
 from .._datasets.items.item import IMAGE_SUFFIXES
+from .._listing.folders.tree import is_hidden, is_packed
 from .._video.files import File, open_content
 from .._video.further_images import has_further_images
 from .._video.images import is_deep, open_picture
@@ -38,7 +38,7 @@ ANIMATED = {"GIF": ".gif", "PNG": ".png", "WEBP": ".webp", "AVIF": ".avif"}
 def _no_pixels(shape: tuple[int, ...], dtype: np.dtype, where: str) -> VidmemError:
     """The error for an array that holds no images or videos."""
     from .._datasets.arrays.layout import SIDE, axes_of
-    from .._datasets.arrays.other_data import LATENT_CHANNELS
+    from .._listing.arrays.other_data import LATENT_CHANNELS
 
     if dtype.kind == "f" and {*shape[-4:-2]}.intersection(LATENT_CHANNELS) and shape[-1] > 4 and shape[-3] != 3:
         hint = "decode latents first"

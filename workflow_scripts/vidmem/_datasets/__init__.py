@@ -1,5 +1,5 @@
-"""List the items of a training set or a set of samples, and read them as clips.
+"""Read listed items as clips, from files, archives, tables and arrays.
 
-Start with items/item.py. listing.py turns a configured source into items, and reading.py turns items into frames. Each part
-builds on those before it: items/, roles/, formats/, folders/, the modules of this folder, samples/.
+Start with items/item.py, the record of one item. reading.py turns items into frames, and recording.py reads a whole video.
+Which items a folder has is decided in _listing, one layer up.
 """

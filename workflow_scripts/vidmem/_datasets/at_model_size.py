@@ -13,7 +13,7 @@ import pandas as pd
 
 from .._video.resizing import loss_of_resizing
 from ..errors import ClipError, VidmemError
-from .listing import find_items
+from .listing_calls import find_items
 from .reading import wanted_of
 from .recording import CHANGED, Recording
 

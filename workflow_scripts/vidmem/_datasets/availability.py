@@ -18,11 +18,10 @@ from .._base.machine.faults import raise_if_machine_fault
 from .._video.files import LOADING, File, check_readable, state_of
 from .._video.reader import lengths_of
 from ..errors import ClipError
-from .items.item import DOWNLOADED, HASHES, Item, Place
+from .items.item import CAPTION_ROWS, DOWNLOADED, HASHES, LIST_ROWS, Item, Place
 from .items.places import PAGE, parse_part
+from .items.roles import NO_FOOTAGE
 from .layouts import LAYOUTS
-from .repeated_captions import CAPTION_ROWS, LIST_ROWS
-from .roles.reasons import NO_FOOTAGE
 
 SLACK_S, SLACK_SHARE = 1.0, 0.02  # lists round durations to whole seconds; only some files count the last frame
 TELLING = ("mismatch", "skipped", "undecodable", "missing")

@@ -17,7 +17,7 @@ from .._base.shards import load_shards
 from .._base.store import CheckedArray, stacked
 from .._video.stored_frames import at_set_size, is_small
 from ..errors import USABLE, ClipError, VidmemError
-from .listing import find_items
+from .listing_calls import find_items
 from .reading import read_clips
 from .recording import Recording
 

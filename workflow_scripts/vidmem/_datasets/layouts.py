@@ -24,7 +24,7 @@ from .items.item import (
     names_image,
 )
 from .items.places import parse_part
-from .own_layouts import list_csv, list_folder, list_games, list_images
+from .listing_calls import own_lister
 
 if TYPE_CHECKING:
     import numpy as np
@@ -113,11 +113,11 @@ def _others() -> SimpleNamespace:
 
 
 for _layout in (
-    Layout("folder", list_folder, empty="the folder has no files"),
-    Layout("images", list_images, empty="the folder has no files"),
-    Layout("list", list_csv, hashed=True),
-    Layout("gameplay", list_games, recorded=True),
-    Layout("shapes", list_games, recorded=True),
+    Layout("folder", own_lister("list_folder"), empty="the folder has no files"),
+    Layout("images", own_lister("list_images"), empty="the folder has no files"),
+    Layout("list", own_lister("list_csv"), hashed=True),
+    Layout("gameplay", own_lister("list_games"), recorded=True),
+    Layout("shapes", own_lister("list_games"), recorded=True),
     Layout(
         "webvid", lambda source, rows: _others().published.list_webvid(source, rows),
         Columns(("videoid", "name"), ("page_dir", "contentUrl", "duration", *HASHES), "name"), hashed=True, rooted=True,

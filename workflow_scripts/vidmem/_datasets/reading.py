@@ -31,7 +31,7 @@ from ..errors import USABLE, ClipError, VidmemError
 from .arrays.listed_stacks import read_stack
 from .arrays.range_words import range_of_item
 from .availability import locate_item
-from .folders.contents import Content, content_at
+from .contents import Content, content_at
 from .items.item import UNREAD, Item, Place
 from .items.places import CELL, PAGE, files_of, parse_part
 from .layouts import LAYOUTS, is_still

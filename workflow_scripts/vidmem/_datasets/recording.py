@@ -32,7 +32,7 @@ from .._video.reels import Reel, ReelVideo, open_footage
 from .._video.sampling import delay_s, frames_until
 from ..errors import ClipError
 from .availability import locate_item
-from .folders.contents import Content
+from .contents import Content
 from .items.item import Item, Place
 from .layouts import LAYOUTS, is_still
 from .reading import Wanted, content_key, content_of, record_footage

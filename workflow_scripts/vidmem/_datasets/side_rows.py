@@ -5,8 +5,7 @@ from __future__ import annotations
 import pandas as pd
 
 from .._video.decode import FEWER, FIRST_ONLY
-from .listing import REPEATS
-from .roles.reasons import SIDE_FILES
+from .items.roles import REPEATS, SIDE_FILES
 
 NO_CLIPS = (FEWER, FIRST_ONLY, REPEATS, *SIDE_FILES)
 """How the reasons of rows begin that are no clips of their own."""

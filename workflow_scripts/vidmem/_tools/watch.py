@@ -43,10 +43,10 @@ from .._base.store import load_csv, save_csv
 from .._base.text import some
 from .._config.audit import CALIBRATED
 from .._datasets.items.item import UNREAD
-from .._datasets.listing import mark_repeats
-from .._datasets.own_clips import listed_clips, own_source
 from .._datasets.recording import Recording
-from .._datasets.source_names import AUTO
+from .._listing.corpus import mark_repeats
+from .._listing.own_clips import listed_clips, own_source
+from .._listing.source_names import AUTO
 from .._metrics.registry import GSSCD
 from .._models.borrowing import borrowed, check_pipeline
 from .._models.denoising.dry_runs import undisturbed

@@ -10,11 +10,11 @@ from pathlib import Path
 
 from .._base.formula_text import guard_text
 from .._base.store import save_text, writing
-from .._datasets.fraction import count_left_out, is_partial
-from .._datasets.hub_datasets import located
 from .._datasets.items.item import Item, file_state, readable
 from .._datasets.layouts import LAYOUTS, is_still
-from .._datasets.listing import listed_items
+from .._listing.corpus import listed_items
+from .._listing.fraction import count_left_out, is_partial
+from .._listing.hub_datasets import located
 from .._video.reader import lengths_of
 
 COLUMNS = ("corpus", "source", "split", "name", "path", "url", "present")

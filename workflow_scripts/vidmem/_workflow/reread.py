@@ -204,8 +204,8 @@ def corpus_files(corpus: dict, work: Iterable[tuple[dict, Item]]) -> Iterator[tu
 
 def sample_files(name: str, model: dict) -> list[tuple[Item, Wanted]]:
     """Items of a model whose samples were generated elsewhere, each with what is read of it."""
-    from .._datasets.samples.listing import list_made
-    from .._datasets.samples.reading import wanted_of_model
+    from .._listing.samples.listing import list_made
+    from .._listing.samples.reading import wanted_of_model
 
     wanted = wanted_of_model(model)
     return [(made.item, wanted) for made in list_made(name, model)]

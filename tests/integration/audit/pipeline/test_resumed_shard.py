@@ -14,8 +14,8 @@ from vidmem._audit.pipeline import resumed_shard
 from vidmem._audit.pipeline.files import extract_shard
 from vidmem._audit.pipeline.records import Flow, Settings
 from vidmem._audit.pipeline.resumed_shard import ShardJob
-from vidmem._datasets.kept_listing import KeptListing
-from vidmem._datasets.listing import list_source
+from vidmem._listing.corpus import list_source
+from vidmem._listing.kept_listing import KeptListing
 from vidmem._video.reader import Video
 
 VIDEOS = 10

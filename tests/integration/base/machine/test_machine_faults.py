@@ -127,14 +127,15 @@ BROAD = re.compile(r"\b(Exception|OSError|RuntimeError|MemoryError|FFmpegError|F
 CHECKS = re.compile(r"raise_if_machine_fault|raise_unless_damage|_check_machine|can_allocate|raise$|raise VidmemError", re.M)
 RECORD_NOTHING = {
     "_datasets/items/guesses.py",
-    "_datasets/kept_listing.py",
-    "_datasets/listing_files.py",
+    "_listing/kept_listing.py",
+    "_listing/listing_files.py",
     "_tools/split/folder.py",
     "_audit/extract/plain_pictures.py",
 }
 """Modules whose handlers guard files of our own, and give no file a status."""
 STEPS = [f"_audit/{name}" for name in "align extract search verify calibrate decide footage keeping pipeline".split()]
-STEPS += ["_video", "_datasets", "_metrics", "_video_paper/method", "_tools/duplicates", "_tools/split", "_tools/gate"]
+STEPS += ["_video", "_datasets", "_listing", "_metrics", "_video_paper/method"]
+STEPS += ["_tools/duplicates", "_tools/split", "_tools/gate"]
 READ_FOOTAGE = [*(f"{package}/**/*.py" for package in STEPS), "_base/folder_walk.py", "_audit/report/*.py"]
 
 

@@ -10,8 +10,8 @@ from array_files import Tensor, idx_bytes, npy_bytes, npz_bytes, safetensors_byt
 from trainer_folders import fill, footage, grid, listed, view
 from vidmem._compat.older_audits import with_other_reading
 from vidmem._datasets.items.item import UNREAD, UNREAD_ARRAYS
-from vidmem._datasets.roles.reasons import NO_FOOTAGE
-from vidmem._datasets.samples.listing import list_made
+from vidmem._datasets.items.roles import NO_FOOTAGE
+from vidmem._listing.samples.listing import list_made
 
 
 def batch(count=16, side=32):

@@ -9,7 +9,7 @@ from diffusers import DiTTransformer2DModel
 from diffusers.training_utils import EMAModel
 
 from trainer_folders import fill, listed, view
-from vidmem._datasets.roles.reasons import NO_FOOTAGE
+from vidmem._datasets.items.roles import NO_FOOTAGE
 
 
 def random_states():

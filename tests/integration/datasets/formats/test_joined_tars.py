@@ -18,7 +18,7 @@ from vidmem._datasets.formats import archives, tars
 from vidmem._datasets.formats.tars import list_tar
 from vidmem._datasets.items import guesses
 from vidmem._datasets.items.item import UNREAD
-from vidmem._datasets.listing import list_corpus
+from vidmem._listing.corpus import list_corpus
 
 PACKED = {"tar": bytes, "tar.gz": gzip.compress, "tar.bz2": bz2.compress, "tar.xz": lzma.compress}
 KINDS = ("folder", "webdataset")

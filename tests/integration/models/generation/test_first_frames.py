@@ -15,8 +15,8 @@ from vidmem._base.clip_table import clip_table
 from vidmem._base.store import save_array, save_table
 from vidmem._compat.wrong_models import mark_of, wrong_samples
 from vidmem._datasets.clip_frames import Frames
-from vidmem._datasets.listing import each_item
 from vidmem._datasets.reading import read_clips, wanted_of
+from vidmem._listing.corpus import each_item
 from vidmem._models.generation.adapter import PipelineAdapter, Request
 from vidmem._models.generation.shard import first_frames
 

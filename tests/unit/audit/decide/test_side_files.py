@@ -8,7 +8,7 @@ from vidmem._audit.decide import baseline
 from vidmem._audit.report.corpus_counts import CorpusCounts
 from vidmem._base.clip_shards import ClipShards
 from vidmem._base.clip_table import clip_row, clip_table
-from vidmem._datasets.roles.reasons import SIDE_FILES
+from vidmem._datasets.items.roles import SIDE_FILES
 
 
 def shards_of(split):

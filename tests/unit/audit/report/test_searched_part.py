@@ -5,7 +5,7 @@ import pytest
 
 from vidmem._audit.report.phrases import searched_share
 from vidmem._audit.report.searched_part import searched_part
-from vidmem._datasets.listing import list_source
+from vidmem._listing.corpus import list_source
 
 
 @pytest.fixture

@@ -5,10 +5,10 @@ from types import SimpleNamespace
 
 import pytest
 
-from vidmem._datasets.folders.assignment import Roles
-from vidmem._datasets.folders.tree import matcher
-from vidmem._datasets.roles.reasons import NAMED_ARRAYS
-from vidmem._datasets.roles.sides import Entry
+from vidmem._datasets.items.roles import NAMED_ARRAYS
+from vidmem._listing.folders.assignment import Roles
+from vidmem._listing.folders.tree import matcher
+from vidmem._listing.roles.sides import Entry
 
 SPLITS = [
     ("mnist.npz:x_train", "mnist.npz:x_test mnist.npz:x_val"),

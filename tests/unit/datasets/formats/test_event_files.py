@@ -12,10 +12,10 @@ from event_logs import EVENTS, GOLDEN, SCALARS, TENSORFLOW, TORCH, record_ends
 from trainer_folders import POINTER, encoded, fill, footage, listed, view
 from vidmem._datasets.formats.event_files import list_images
 from vidmem._datasets.items.item import UNREAD
+from vidmem._datasets.items.roles import NO_FOOTAGE, REAL_BESIDE_SAMPLES
 from vidmem._datasets.reading import Wanted
 from vidmem._datasets.recording import Recording
-from vidmem._datasets.roles.reasons import NO_FOOTAGE, REAL_BESIDE_SAMPLES
-from vidmem._datasets.samples.listing import digest_made, list_made
+from vidmem._listing.samples.listing import digest_made, list_made
 from vidmem.errors import ClipError
 
 PIXELS = np.asarray(Image.open(GOLDEN / "pixels.png")).reshape(8, 48, 48, 3)

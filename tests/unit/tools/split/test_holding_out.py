@@ -5,7 +5,7 @@ from collections import Counter
 import pytest
 
 from training_sets import tables_of
-from vidmem._datasets.examples.trainer_folders import REGULARIZATION
+from vidmem._datasets.items.roles import REGULARIZATION
 from vidmem._tools.split.choice import split_answer, split_table
 from vidmem._tools.split.holding_out import held_out_groups
 

@@ -10,8 +10,8 @@ from long_videos import write
 from refusals import refused
 from trainer_folders import POINTER, animated, fill, grid, pan, view
 from vidmem._config.completion import complete_config
-from vidmem._datasets.listing import list_source
-from vidmem._datasets.samples.listing import list_made
+from vidmem._listing.corpus import list_source
+from vidmem._listing.samples.listing import list_made
 from vidmem._workflow.setup.folder_audit import audit_of, completed_config, write_audit
 from vidmem._workflow.setup.inventory import inventory
 from vidmem._workflow.setup.sides import add_keys, settle

@@ -11,8 +11,8 @@ from trainer_folders import fill, listed, view
 from vidmem._api.inputs import many_items
 from vidmem._audit.report.left_out import left_out_of_samples, left_out_of_training
 from vidmem._datasets.items.places import array_name
-from vidmem._datasets.listing import listed_items
-from vidmem._datasets.samples.listing import as_source
+from vidmem._listing.corpus import listed_items
+from vidmem._listing.samples.listing import as_source
 from vidmem._workflow.setup.folder_audit import audit_of, completed_config
 from vidmem._workflow.setup.given_sets import real_set, sample_sets
 from vidmem._workflow.setup.inventory import inventory

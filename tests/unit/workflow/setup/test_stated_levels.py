@@ -12,7 +12,7 @@ from vidmem._base.levels import checked_levels, keys_of_side
 from vidmem._cli.arguments import parse
 from vidmem._config.completion import complete_config
 from vidmem._datasets.arrays.listed_stacks import read_stack
-from vidmem._datasets.whole_file import file_items, read_file
+from vidmem._listing.whole_file import file_items, read_file
 from vidmem._video.images import Look
 from vidmem._workflow.setup.folder_audit import write_configuration
 from vidmem._workflow.setup.inventory import inventory

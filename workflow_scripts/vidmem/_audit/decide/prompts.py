@@ -7,8 +7,8 @@ import pandas as pd
 from ..._base.clip_table import usable
 from ..._base.identity import hash_text, slug
 from ..._datasets.items.item import UNREAD
-from ..._datasets.samples.provenance import file_of
-from ..._datasets.trainers.named_prompts import prompts_in_names
+from ..._datasets.sample_provenance import file_of
+from ..._listing.trainers.named_prompts import prompts_in_names
 
 NAMED_PROMPT = "named-"
 """How such a prompt id begins."""

@@ -10,8 +10,8 @@ import numpy as np
 import pandas as pd
 
 from ..._base.clip_table import is_usable
-from ..._datasets.examples.assembly import Part
-from ..._datasets.roles.reasons import SIDE_FILES
+from ..._datasets.items.roles import SIDE_FILES
+from ..._listing.examples.assembly import Part
 from ..decide.review import Decided
 from ..footage.shared_footage import DUPLICATE, INTRO, NEAR, OVERLAP, SCENE
 from ..verify.grades import UNRELATED

@@ -8,7 +8,7 @@ from functools import partial
 from ..._base.logs import progress
 from ..._datasets.items.item import Item
 from ..._datasets.reading import read_clips, wanted_of
-from ..._datasets.samples.reading import Targeted, read_made, wanted_of_model
+from ..._listing.samples.reading import Targeted, read_made, wanted_of_model
 from .records import Video
 
 

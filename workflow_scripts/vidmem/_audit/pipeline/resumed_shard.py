@@ -28,9 +28,9 @@ from ..._base.plugins import LAYOUT_GROUP, digest_plugin
 from ..._config.audit import PAIRED
 from ..._datasets.items.item import Item, file_state
 from ..._datasets.items.places import files_of
-from ..._datasets.listing import folder_state
 from ..._datasets.reading import wanted_of
 from ..._datasets.recording import Recording
+from ..._listing.corpus import folder_state
 from ...errors import USABLE, ClipError, VidmemError
 from .extract import Extracted, extract, flow_mark
 from .files import kinds_in, save_shard

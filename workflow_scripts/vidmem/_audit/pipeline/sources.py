@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import os
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
@@ -13,11 +12,8 @@ import pandas as pd
 
 from ..._base.clip_table import usable
 from ..._base.identity import video_of
-from ..._datasets.examples.set_files import SetFiles
-from ..._datasets.examples.trainer_folders import REGULARIZATION, TrainerFolders
-from ..._datasets.items.item import has_own_files
-from ..._datasets.listing import list_source
-from ..._datasets.source_names import SCENES, WHERE, File, Source, each_source
+from ..._datasets.listing_calls import regularization_images
+from ..._listing.source_names import SCENES, WHERE, File, Source, each_source
 from ...errors import VidmemError
 from ..search.references import OpenReferences, ReferenceShards
 from ..search.scan_plan import scan_plan
@@ -52,7 +48,7 @@ def sources_of(
     files: Iterable[File], corpus: Corpus, setting: str, datasets: Sequence[Mapping[str, Any]], settings: Settings
 ) -> Sources:
     """What find_sources gives, for a corpus that is not stored."""
-    regularization = {name for dataset in datasets for name in _regularization_images(dataset)}
+    regularization = {name for dataset in datasets for name in regularization_images(dataset)}
     ordered = SortedFiles(files)
     stated = stated_sources(ordered, each_source(ordered, setting, datasets), regularization)
     if setting == SCENES:
@@ -98,14 +94,6 @@ def files_of(clips: pd.DataFrame) -> list[File]:
         name = about.get("file") or video_of(clip.clip_id)
         files.append(File(clip.clip_id, name, clip.source, about.get("scene", ""), clip.split == "heldout"))
     return files
-
-
-def _regularization_images(dataset: Mapping[str, Any]) -> list[str]:
-    """The ids of the items of a data set that a trainer takes for regularization images, as `vidmem split` finds them."""
-    if not has_own_files(dataset) or dataset.get("split") == "heldout" or not os.path.exists(dataset["path"]):
-        return []
-    set_aside = TrainerFolders(SetFiles(dataset, list_source(dict(dataset)))).set_aside()
-    return [name for name, reason in set_aside.items() if reason == REGULARIZATION]
 
 
 def _neighbours(names: Sequence[str], references: ReferenceShards) -> dict[str, str]:

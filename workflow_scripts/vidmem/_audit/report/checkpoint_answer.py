@@ -11,7 +11,7 @@ import pandas as pd
 
 from ..._base.machine.system import as_typed
 from ..._base.text import percent, short_name, some
-from ..._datasets.trainers.conventions import TENSORBOARD
+from ..._listing.trainers.conventions import TENSORBOARD
 from ..decide.answers import INCONCLUSIVE, REPLAYS, UNDEFINED
 from ..decide.checkpoints import Checkpoint, TrainingRun
 from ..decide.evidence import Copies

@@ -9,12 +9,12 @@ from typing import Any, NamedTuple
 import numpy as np
 import pandas as pd
 
-from ..._datasets.samples.provenance import file_of, may_be_sheet
-from ..._datasets.trainers.checkpoint_files import SavedWeights, find_weights
-from ..._datasets.trainers.conventions import SIMPLE_TUNER, TENSORBOARD
-from ..._datasets.trainers.name_parts import split_tile
-from ..._datasets.trainers.sample_names import SampleName, names_setting, read_sample_names
-from ..._datasets.trainers.saved_inputs import FREELY_NAMED
+from ..._datasets.sample_provenance import file_of, may_be_sheet
+from ..._listing.trainers.checkpoint_files import SavedWeights, find_weights
+from ..._listing.trainers.conventions import SIMPLE_TUNER, TENSORBOARD
+from ..._listing.trainers.name_parts import split_tile
+from ..._listing.trainers.sample_names import SampleName, names_setting, read_sample_names
+from ..._listing.trainers.saved_inputs import FREELY_NAMED
 from ..decide.base_model import with_excuses
 from ..decide.results import Results
 from ..decide.table import counted_rows, scored_rows

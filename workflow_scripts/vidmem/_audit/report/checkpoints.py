@@ -12,7 +12,7 @@ import numpy as np
 import pandas as pd
 
 from ..._datasets.items.item import readable
-from ..._datasets.trainers.checkpoint_files import Checkpoint
+from ..._listing.trainers.checkpoint_files import Checkpoint
 from ..._metrics.registry import KINDS
 from ..decide.answers import REPLAYS
 from ..decide.checkpoints import TrainingRun, judge_checkpoints, real_similarities

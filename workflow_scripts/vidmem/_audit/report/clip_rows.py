@@ -17,7 +17,7 @@ from ..._base.packed import PackedSort
 from ..._base.shards import load_shards
 from ..._base.store import append_csv, save_table_parts, stacked, writing
 from ..._config.coverage import has_only_pairs
-from ..._datasets.samples.provenance import file_of
+from ..._datasets.sample_provenance import file_of
 from ..._datasets.side_rows import is_clip
 from ..._metrics.motion_comparison import verdict_filter
 from ..._metrics.motion_rule import MotionRule

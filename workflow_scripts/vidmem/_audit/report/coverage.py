@@ -18,16 +18,16 @@ from ..._base.shards import load_shards
 from ..._base.store import load_table, stacked
 from ..._config.coverage import has_only_pairs, is_whole, why_not_whole
 from ..._config.first_pass import has_first_pass, stored_estimator, stored_preset
-from ..._datasets.folders.embedding_files import EMBEDDED_IMAGES
-from ..._datasets.folders.logged_samples import EVENT_FILES
-from ..._datasets.folders.sequences import EVERY_FRAME
-from ..._datasets.folders.tiff_pages import TIFF_PAGES
 from ..._datasets.items.item import UNREAD, UNREAD_ARRAYS, Item, has_own_files
-from ..._datasets.listing import find_items
+from ..._datasets.listing_calls import find_items
 from ..._datasets.reading import Wanted
 from ..._datasets.recording import SLACK_S, Recording
-from ..._datasets.samples.listing import list_made
-from ..._datasets.samples.provenance import file_of, may_be_sheet
+from ..._datasets.sample_provenance import file_of, may_be_sheet
+from ..._listing.folders.embedding_files import EMBEDDED_IMAGES
+from ..._listing.folders.logged_samples import EVENT_FILES
+from ..._listing.folders.sequences import EVERY_FRAME
+from ..._listing.folders.tiff_pages import TIFF_PAGES
+from ..._listing.samples.listing import list_made
 from ..._metrics.registry import GSSCD
 from ..._video.files import POINTER
 from ..._video.further_images import FURTHER_IMAGES

@@ -15,7 +15,7 @@ from ..._base.machine.faults import raise_if_machine_fault
 from ..._base.packed import PackedSort
 from ..._base.store import stacked
 from ..._config.coverage import is_whole
-from ..._datasets.listing import find_items
+from ..._datasets.listing_calls import find_items
 from ..._datasets.reading import wanted_of
 from ..._datasets.recording import Recording
 

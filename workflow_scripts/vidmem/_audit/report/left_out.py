@@ -12,8 +12,8 @@ import pandas as pd
 
 from ..._base.machine.faults import suppress_file_faults
 from ..._datasets.items.places import array_name
-from ..._datasets.roles.reasons import BY_MARK, HIDDEN, NAMED_ARRAYS, OTHER_SIDE, TEST_ARRAYS, reason_of
-from ..._datasets.samples.listing import left_out_items
+from ..._datasets.items.roles import BY_MARK, HIDDEN, NAMED_ARRAYS, OTHER_SIDE, TEST_ARRAYS, reason_of
+from ..._listing.samples.listing import left_out_items
 from ...errors import VidmemError
 from .covered_videos import NAMED
 

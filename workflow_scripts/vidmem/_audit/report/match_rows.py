@@ -9,8 +9,8 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ..._datasets.examples.trainer_folders import REGULARIZATION
-from ..._datasets.samples.provenance import file_of
+from ..._datasets.items.roles import REGULARIZATION
+from ..._datasets.sample_provenance import file_of
 from ..._metrics.registry import KINDS
 from ..decide.results import Results
 from ..decide.table import RARE_SCENE, is_contested

@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 from ..._base.text import on_one_line, percent, sentence, short_name, some
 from ..._config.first_pass import SMALL_PRESET
 from ..._datasets.arrays.set_axes import AXES_HINT, UNCERTAIN_AXES
-from ..._datasets.roles.reasons import BY_PROBLEM, SAVED_INPUT
+from ..._datasets.items.roles import BY_PROBLEM, SAVED_INPUT
 from ..._metrics.registry import KINDS, REGIONS
 from ..calibrate.threshold_choice import COUNTS_SOURCES
 from ..decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, WORDS

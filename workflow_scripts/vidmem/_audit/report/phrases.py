@@ -10,7 +10,7 @@ from typing import Any
 
 from ..._base.text import clock, on_one_line, percent, short_name
 from ..._config.coverage import has_only_pairs
-from ..._datasets.examples.trainer_folders import REGULARIZATION
+from ..._datasets.items.roles import REGULARIZATION
 from ..verify.grades import SCENE
 
 SIDES = {"training": "training videos", "generated": "samples"}

@@ -11,8 +11,8 @@ import pandas as pd
 
 from ..._base.clip_table import REFERENCE_SPLITS, usable
 from ..._base.identity import video_of
-from ..._datasets.fraction import count_left_out, is_partial
-from ..._datasets.repeated_captions import LIST_ROWS, stated_rows
+from ..._datasets.items.item import LIST_ROWS, stated_rows
+from ..._listing.fraction import count_left_out, is_partial
 from ...errors import VidmemError
 from ..decide.results import Results
 from .phrases import part_warning
@@ -38,7 +38,7 @@ def part_warnings(run: Results) -> list[str]:
 
 def searched_part(sources: Sequence[dict], tables: Iterable[pd.DataFrame]) -> dict[str, Any]:
     """Count the listed and the searched training items, from the clip tables of a corpus. A video's windows count once."""
-    from ..._datasets.hub_datasets import located  # it loads the readers of lists, which a scan of folders does without
+    from ..._listing.hub_datasets import located  # it loads the readers of lists, which a scan of folders does without
 
     chosen = Counter[str]()
     list_rows: dict[str, int] = {}

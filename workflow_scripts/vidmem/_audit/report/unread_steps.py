@@ -12,9 +12,9 @@ import pandas as pd
 from ..._base.clip_table import usable
 from ..._base.machine.system import as_typed
 from ..._datasets.items.places import numbered
-from ..._datasets.samples.provenance import file_of
-from ..._datasets.trainers.possible_steps import possible_steps
-from ..._datasets.trainers.sample_names import AUTO
+from ..._datasets.sample_provenance import file_of
+from ..._listing.trainers.possible_steps import possible_steps
+from ..._listing.trainers.sample_names import AUTO
 
 
 def possible_steps_key(clips: pd.DataFrame, setting: str, model: Mapping[str, Any]) -> dict[str, Any]:

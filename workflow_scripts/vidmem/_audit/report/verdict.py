@@ -15,7 +15,7 @@ from ..._base.identity import hash_text
 from ..._compat.formats import KNOWN
 from ..._config.audit import CALIBRATED, is_prompted
 from ..._config.schema import read_yaml
-from ..._datasets.trainers.sample_names import names_setting
+from ..._listing.trainers.sample_names import names_setting
 from ..._metrics.registry import KINDS, REGIONS
 from ..._weights.pinned import weights_in
 from ...errors import VidmemError

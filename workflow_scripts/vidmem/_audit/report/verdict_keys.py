@@ -8,8 +8,8 @@ from typing import Any
 import pandas as pd
 
 from ..._base.text import sentence
-from ..._datasets.samples.provenance import file_of
-from ..._datasets.source_names import ways_in_words
+from ..._datasets.sample_provenance import file_of
+from ..._listing.source_names import ways_in_words
 from ..decide.answers import REPLAYS
 from ..decide.evidence import FLAGGED_SAMPLES, SCENE_MATCHES, Comparison, Evidence, Rate
 from ..decide.rules import Answer

@@ -17,7 +17,7 @@ from ..._datasets.items.item import Item, Place
 from ..._datasets.layouts import LAYOUTS
 from ..._datasets.reading import wanted_of
 from ..._datasets.recording import Recording
-from ..._datasets.samples.inputs import INPUT, LAST_INPUT
+from ..._datasets.sample_provenance import INPUT, LAST_INPUT
 from ..._metrics.continuation import SIDE, beyond_input, shows_input, small
 from ..._video.crops import WHOLE, Box, View, find_view, likeness
 from ...errors import ClipError, VidmemError

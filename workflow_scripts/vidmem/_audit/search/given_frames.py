@@ -15,8 +15,7 @@ from ..._base.store import stacked
 from ..._datasets.at_model_size import sources_at
 from ..._datasets.clip_frames import Frames
 from ..._datasets.recording import Recording
-from ..._datasets.samples.first_frames import MIN_LIKENESS
-from ..._datasets.samples.inputs import INPUT, LAST_INPUT
+from ..._datasets.sample_provenance import INPUT, LAST_INPUT, MIN_LIKENESS
 from ..._metrics.registry import CONTINUATION, OWN
 from ..._video.resizing import SOURCE_FRAME, has_aspect_of
 from ..extract.clip_features import ClipFeatures

@@ -13,7 +13,7 @@ from ..._config.audit import MODEL_RULES, Audit
 from ..._config.coverage import is_whole
 from ..._config.schema import Config
 from ..._datasets.layouts import is_still
-from ..._datasets.listing import list_corpus
+from ..._listing.corpus import list_corpus
 from ..._metrics.background import GRID
 from ..._metrics.registry import Metric, searched_metrics
 from ..._workflow.estimate.cost import TARGET, Cost

@@ -17,7 +17,7 @@ from ..._audit.report.exhibits.run import Run
 from ..._audit.report.pages.rendering import HEIGHT
 from ..._base.logs import progress
 from ..._datasets.clip_frames import Frames
-from ..._datasets.whole_file import file_items, read_file
+from ..._listing.whole_file import file_items, read_file
 from ..._metrics.registry import KINDS
 from ..._tools.find.found_clips import rows_to_show
 

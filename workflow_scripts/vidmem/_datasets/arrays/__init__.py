@@ -1,4 +1,4 @@
 """Images and videos that are stored as arrays or tensors.
 
-Start with batches.py. `containers` reads the file formats, and ../folders/array_files.py lists the items.
+Start with layout.py. `containers` reads the file formats, and _listing/arrays decides which arrays of a file are items.
 """

@@ -58,7 +58,7 @@ class Guesses:
         """
         try:
             key = hash_text(
-                digest_packages("_datasets", "_video"),
+                digest_packages("_datasets", "_listing", "_video"),
                 ascii(question),
                 *((ascii(os.path.abspath(one)), () if is_event_file(one) else state_of(Path(one))) for one in files),
             )[:24]

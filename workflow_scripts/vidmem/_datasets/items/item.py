@@ -5,6 +5,7 @@ Standard library only: the workflow lists a corpus to know which of its shards c
 
 from __future__ import annotations
 
+import json
 import os
 import unicodedata
 from collections.abc import Iterator, Mapping
@@ -40,6 +41,9 @@ DOWNLOAD_COLUMNS = ("status", "width", "original_width", *HASHES)
 """Columns of img2dataset that tell whether its hash is of the stored file or of the download."""
 DOWNLOADED = "downloaded "
 """Prefix to the name of a hash: the hash is of the downloaded file. The stored file may have been encoded again since."""
+CAPTION_ROWS = "caption_rows"
+LIST_ROWS = "list_rows"
+"""What an item of `repeated_captions` states of its list: the rows with its caption, and all rows. So no job counts them."""
 
 
 class Place(NamedTuple):
@@ -230,6 +234,11 @@ def make_item(
     fields.setdefault("recover", source.get("recover") or "")
     return Item(f"{source['name']}-{identity}", source["name"], source["kind"], place, split=split, start_s=start, crop=crop,
                 name=readable(name), **fields)  # fmt: skip
+
+
+def stated_rows(provenance: str, name: str) -> int:
+    """The count CAPTION_ROWS or LIST_ROWS in the provenance of a clip; 0 for a clip that `repeated_captions` did not choose."""
+    return int(json.loads(provenance).get("listed", {}).get(name, 0)) if name in provenance else 0
 
 
 def has_own_files(source: Mapping[str, Any]) -> bool:

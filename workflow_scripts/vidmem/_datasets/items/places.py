@@ -46,7 +46,7 @@ def part_text(kind: str, *values: Any) -> str:
         kind, values: MEMBER has the name of the member.
             FRAMES has the rate in Hz, the last number, the excluded numbers, and the first frame's name in its archive or ''.
             ARRAY has the rate (0 for an image), the array's name, the item (-1 for all as one video), black and white.
-                A mapping may follow; see open_batch in arrays/batches.py.
+                A mapping may follow; see open_batch in arrays/listed_arrays.py.
             CELL has whether it is a video, its row in a Parquet file from 0, and its address; see formats/cells.py.
             CELL_FRAMES has the rate, the column with the frames, their first row and their number.
             EVENT has whether it is a video, and the offset, size and checksum of its bytes in an event file.

@@ -17,8 +17,8 @@ from ..._base.machine.system import stand_in
 from ..._config.schema import Config
 from ..._datasets.items.item import Item
 from ..._datasets.layouts import is_still
-from ..._datasets.listing import list_source, mark_repeats
 from ..._datasets.reading import read_clips
+from ..._listing.corpus import list_source, mark_repeats
 from ...errors import USABLE, VidmemError
 
 SMALL = [16, 16]

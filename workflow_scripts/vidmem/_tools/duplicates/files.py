@@ -15,9 +15,9 @@ from ..._audit.pipeline.records import Corpus, Settings
 from ..._base.store import load_csv, load_tables, save_csv, save_json, save_text
 from ..._base.text import some
 from ..._config.first_pass import stored_preset
-from ..._datasets.examples.assembly import examples_of, parts_of
 from ..._datasets.items.item import Item
-from ..._datasets.listing import list_corpus
+from ..._listing.corpus import list_corpus
+from ..._listing.examples.assembly import examples_of, parts_of
 from ..._weights.pinned import weights_in
 from .answer import answer_of
 from .kept_files import KEPT_ROWS, save_kept_files

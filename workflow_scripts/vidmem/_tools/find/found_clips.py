@@ -19,7 +19,7 @@ from ..._audit.report.phrases import versions_clause
 from ..._audit.verify.grades import TEMPLATE
 from ..._base.text import on_one_line
 from ..._datasets.clip_frames import Frames
-from ..._datasets.samples.provenance import file_of
+from ..._datasets.sample_provenance import file_of
 from ..._metrics.registry import KINDS
 from ..._video.frames import fit_frames
 

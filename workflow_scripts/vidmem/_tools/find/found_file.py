@@ -30,7 +30,7 @@ from ..._base.logs import progress
 from ..._config.audit import Audit
 from ..._datasets.reading import wanted_of
 from ..._datasets.recording import Recording
-from ..._datasets.whole_file import FILE_SET, file_items, item_of_file, read_file
+from ..._listing.whole_file import FILE_SET, file_items, item_of_file, read_file
 from ..._metrics.registry import KINDS, metric_of
 from ..._video.tiff_pages import is_stack
 from ...errors import ClipError, VidmemError

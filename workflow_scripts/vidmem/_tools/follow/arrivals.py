@@ -15,10 +15,10 @@ from pathlib import Path
 
 from ..._base.folder_walk import walk_folder
 from ..._base.machine.faults import suppress_file_faults
-from ..._datasets.folders.tree import ARRAYS
 from ..._datasets.formats.event_files import Logged, list_images
 from ..._datasets.items.item import is_event_file
-from ..._datasets.trainers.name_parts import FOOTAGE_SUFFIXES, is_named_as_samples
+from ..._listing.folders.tree import ARRAYS
+from ..._listing.trainers.name_parts import FOOTAGE_SUFFIXES, is_named_as_samples
 from ..._video.files import state_of
 from .file_ends import TEMPORARY_NAME, has_end
 

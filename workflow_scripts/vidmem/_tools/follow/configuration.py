@@ -20,9 +20,9 @@ from ..._config.schema import Config, load_schema
 from ..._datasets.items.item import Item, file_state, parse_place
 from ..._datasets.items.places import files_of
 from ..._datasets.layouts import is_still
-from ..._datasets.samples.inputs import Inputs
-from ..._datasets.samples.listing import Made, as_source, list_made
-from ..._datasets.trainers.name_parts import ARRAY_SUFFIX
+from ..._listing.samples.inputs import Inputs
+from ..._listing.samples.listing import Made, as_source, list_made
+from ..._listing.trainers.name_parts import ARRAY_SUFFIX
 from ..._workflow.setup.aspects import aspect_ratios
 from ..._workflow.setup.folder_audit import configuration_of, footage_of, stored_configuration
 from ..._workflow.setup.inventory import inventory

@@ -7,7 +7,7 @@ from typing import Any
 
 from ..._audit.decide.answers import REPLAYS
 from ..._audit.report.checkpoint_lines import rows_of_run
-from ..._datasets.trainers.conventions import WANDB
+from ..._listing.trainers.conventions import WANDB
 
 Keys = Mapping[str, Any]
 """A part of a verdict; see verdict.schema.yaml."""

@@ -27,8 +27,8 @@ from ..._audit.verify.layout import LayoutMatcher
 from ..._base.store import stacked
 from ..._config.audit import Audit
 from ..._config.schema import Config
-from ..._datasets.listing import list_corpus
-from ..._datasets.samples.listing import Made
+from ..._listing.corpus import list_corpus
+from ..._listing.samples.listing import Made
 from .configuration import Samples
 from .sample_shards import Names, SampleShards, renamed
 

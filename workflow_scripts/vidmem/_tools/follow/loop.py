@@ -21,7 +21,7 @@ from ..._base.machine.faults import MachineError, naming_machine_faults
 from ..._base.machine.file_locks import hold_locks
 from ..._base.text import on_one_line, some
 from ..._config.audit import Audit
-from ..._datasets.samples.first_frames import NoSampleFitsError
+from ..._listing.samples.first_frames import NoSampleFitsError
 from ..._weights.fetch import fetch_weights
 from ..._weights.of_run import weights_of_run
 from ...errors import ClipError, VidmemError

@@ -15,7 +15,7 @@ from ..._audit.report.statement import save_verdict
 from ..._base.store import save_table, writing
 from ..._config.audit import Audit, audited_keys
 from ..._config.schema import Config
-from ..._datasets.samples.skipped_stages import not_done_for_files
+from ..._listing.samples.skipped_stages import not_done_for_files
 from ..._video.files import state_of
 from ..._workflow.followed_files import WORKING_FOLDER, note_followed
 from .stopping import Stop

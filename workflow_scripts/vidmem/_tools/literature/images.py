@@ -16,14 +16,14 @@ import pandas as pd
 from ..._audit.decide.results import Results
 from ..._base.clip_table import usable
 from ..._base.text import short_name
-from ..._datasets.folders.contents import content_at
+from ..._datasets.contents import content_at
 from ..._datasets.items.item import Item
 from ..._datasets.items.places import ARRAY, is_joined, is_stack, parse_part
-from ..._datasets.listing import find_items
+from ..._datasets.listing_calls import find_items
 from ..._datasets.reading import Wanted, wanted_of
 from ..._datasets.recording import Recording
-from ..._datasets.samples.listing import list_made
-from ..._datasets.samples.reading import wanted_of_model
+from ..._listing.samples.listing import list_made
+from ..._listing.samples.reading import wanted_of_model
 from ..._video.frames import crop_fraction, fit_frames
 from ..._video.reels import Reel
 from ...errors import ClipError, VidmemError

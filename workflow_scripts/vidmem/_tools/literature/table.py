@@ -16,9 +16,9 @@ from ..._audit.report.coverage import unread_keys, unsplit_sheets
 from ..._audit.report.phrases import unread_files, unsplit_files
 from ..._base.clip_table import REFERENCE_SPLITS
 from ..._config.audit import Audit
-from ..._datasets.samples.provenance import file_of
-from ..._datasets.trainers.checkpoint_files import find_weights
-from ..._datasets.trainers.sample_names import names_setting, read_sample_names
+from ..._datasets.sample_provenance import file_of
+from ..._listing.trainers.checkpoint_files import find_weights
+from ..._listing.trainers.sample_names import names_setting, read_sample_names
 from ..._metrics.literature import PIXEL_RULES, dataset_similarity
 from ...errors import VidmemError
 from .images import size_words

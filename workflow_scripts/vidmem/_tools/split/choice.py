@@ -15,7 +15,7 @@ from ..._audit.keeping.tables import ON_ONE_SIDE, TRAINING, Tables
 from ..._base.groups import both_ways, components
 from ..._base.seeding import seed_of
 from ..._base.text import on_one_line, percent, short_name, some
-from ..._datasets.examples.trainer_folders import SAMPLE
+from ..._listing.examples.trainer_folders import SAMPLE
 from ...errors import USABLE
 from ..duplicates.answer import examples
 from .holding_out import Labels, held_out_groups, smallest_group

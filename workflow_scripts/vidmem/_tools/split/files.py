@@ -15,12 +15,12 @@ from ..._base.folder_walk import walk_folder
 from ..._base.levels import option_text
 from ..._base.machine.system import as_typed, relative
 from ..._base.store import save_csv, save_json, save_text
-from ..._datasets.examples.assembly import Examples, examples_of
-from ..._datasets.folders.episode_lists import remove_episode_lists, save_episode_lists
 from ..._datasets.items.item import Item, readable
 from ..._datasets.items.segments import SEGMENTS
-from ..._datasets.listing import first_of
-from ..._datasets.source_names import AUTO, SCENES, File, named_sources, setting_of
+from ..._listing.corpus import first_of
+from ..._listing.examples.assembly import Examples, examples_of
+from ..._listing.folders.episode_lists import remove_episode_lists, save_episode_lists
+from ..._listing.source_names import AUTO, SCENES, File, named_sources, setting_of
 from ...errors import VidmemError
 from ..duplicates.answer import answer_of
 from ..duplicates.files import corpus_name, listed_items, load_duplicates, training_datasets, whole_summary

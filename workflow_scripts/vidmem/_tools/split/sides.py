@@ -17,18 +17,18 @@ from ..._base.identity import hash_text
 from ..._base.lists.caption_text import decode_text
 from ..._base.machine.faults import raise_if_machine_fault
 from ..._base.machine.system import legal_name
-from ..._datasets.examples.assembly import MASK, Examples
-from ..._datasets.examples.file_lists import ABSOLUTE, Mention
-from ..._datasets.examples.namesakes import is_tar
-from ..._datasets.examples.part_names import ending_of, folders_above
-from ..._datasets.examples.set_files import is_footage
-from ..._datasets.folders.caption_lists import PROMPT_LISTS
-from ..._datasets.folders.contents import content_at
-from ..._datasets.folders.episode_lists import Placed
-from ..._datasets.folders.folder import REPEATED
+from ..._datasets.contents import content_at
 from ..._datasets.formats.archives import read_member
 from ..._datasets.items.item import VIDEO_SUFFIXES, Item
 from ..._datasets.items.places import ARRAY, PAGE, parse_part
+from ..._listing.examples.assembly import MASK, Examples
+from ..._listing.examples.file_lists import ABSOLUTE, Mention
+from ..._listing.examples.namesakes import is_tar
+from ..._listing.examples.part_names import ending_of, folders_above
+from ..._listing.examples.set_files import is_footage
+from ..._listing.folders.caption_lists import PROMPT_LISTS
+from ..._listing.folders.episode_lists import Placed
+from ..._listing.folders.folder import REPEATED
 from ..._video.files import check_readable, state_of
 from ..._video.reels import Reel
 from ...errors import ClipError

@@ -9,8 +9,8 @@ from typing import Any
 import pandas as pd
 
 from ..._base.text import on_one_line, short_name, some
-from ..._datasets.examples.set_files import SetFiles
-from ..._datasets.folders.lerobot import NO_EPISODE, strays_among
+from ..._listing.examples.set_files import SetFiles
+from ..._listing.folders.lerobot import NO_EPISODE, strays_among
 from ..._video.files import check_file
 from ...errors import ClipError, VidmemError
 from ..duplicates.answer import examples

@@ -18,7 +18,7 @@ from ..._audit.report.searched_part import part_warnings
 from ..._audit.search.given_frames import after_inputs, counted_from_start
 from ..._audit.search.pairing import MATCHED
 from ..._base.text import some
-from ..._datasets.samples.provenance import file_of
+from ..._datasets.sample_provenance import file_of
 from .protocol import (
     FILTER_NOTE,
     FILTERED_SCORE,

@@ -57,7 +57,7 @@ def show_reading(run: Run) -> None:
 
 def check_targets(run: Run) -> None:
     """Stop a run whose targets do not fit the configuration, or whose split has no folder."""
-    from ..._datasets.fraction import is_partial
+    from ..._listing.fraction import is_partial
 
     due = run.plan.due_rules()
     corpus = deduplicated_corpus(run.config)

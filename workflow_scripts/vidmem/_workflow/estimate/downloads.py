@@ -8,7 +8,7 @@ from pathlib import Path
 from ..._config.audit import Audit
 from ..._config.model_locations import hub_repository, model_places, named_models
 from ..._config.schema import Config
-from ..._datasets.hub_datasets import located
+from ..._listing.hub_datasets import located
 from ..._models.kept_conversions import kept_record
 from ..._weights.fetch import cached_weights
 from ..._weights.of_run import RunWeights, weights_of_run

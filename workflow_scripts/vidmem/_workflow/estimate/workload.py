@@ -18,8 +18,8 @@ from ..._base.clip_table import REFERENCE_SPLITS
 from ..._config.audit import Audit
 from ..._config.coverage import is_whole, searched_corpora
 from ..._config.schema import Config
-from ..._datasets.own_layouts import SPLITS
-from ..._datasets.samples.listing import list_made
+from ..._listing.own_layouts import SPLITS
+from ..._listing.samples.listing import list_made
 from ..._models.generation.detector_records import asked, probed_steps
 from ..._models.prompts.prompt_lists import load_prompt_list
 from ..._models.signatures import EMBEDDED, FRAMES, call_of, has_true_scale

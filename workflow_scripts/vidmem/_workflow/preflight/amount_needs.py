@@ -19,12 +19,13 @@ from ..._config.audit import absent_group_lists
 from ..._config.coverage import is_whole
 from ..._config.schema import Config
 from ..._config.sharding import sharding_of
-from ..._datasets.hub_datasets import FETCHED
 from ..._datasets.layouts import LAYOUTS
-from ..._datasets.listing import LISTED_FILES, find_items
-from ..._datasets.own_layouts import SPLITS
-from ..._datasets.samples.listing import list_made
+from ..._datasets.listing_calls import find_items
 from ..._invmm.method.groups import Groups
+from ..._listing.corpus import LISTED_FILES
+from ..._listing.hub_datasets import FETCHED
+from ..._listing.own_layouts import SPLITS
+from ..._listing.samples.listing import list_made
 from ..._metrics.registry import metric_of
 from ..._models.prompts.prompt_lists import load_prompt_list
 from ..._models.signatures import is_unconditional

@@ -12,11 +12,11 @@ from ..._audit.calibrate.labels import label_rows_of
 from ..._base.folder_walk import first_files
 from ..._config.schema import Config
 from ..._datasets.formats.published_layouts import root_of
-from ..._datasets.hub_datasets import located
 from ..._datasets.items.item import DOWNLOADED, HASHES, IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, file_state
 from ..._datasets.layouts import LAYOUTS
-from ..._datasets.listing import LISTED_FILES, listed_items
-from ..._datasets.samples.listing import list_made, stray_files
+from ..._listing.corpus import LISTED_FILES, listed_items
+from ..._listing.hub_datasets import located
+from ..._listing.samples.listing import list_made, stray_files
 from ..._models.prompts.negatives import prompts_of_grammar
 from ...errors import VidmemError, fetch_command
 from ..estimate.workload import count_usable

@@ -96,7 +96,7 @@ def wordings(run: Run, job: Job, recorded: Collection[str] = ()) -> Iterator[dic
 def _former_digests(run: Run, job: Job) -> dict[str, str]:
     """Digests of users' files in the parameters of a job, as they were when they covered less."""
     if job.rule_name == "read_generated":
-        from ..._datasets.samples.listing import digest_made
+        from ..._listing.samples.listing import digest_made
 
         return {"files": digest_made(job.wildcards.model, run.config["models"][job.wildcards.model], named=False)}
     if job.rule_name in ("read_corpus", "read_features"):
@@ -111,7 +111,7 @@ def _released_tar_shards(run: Run, corpus: str) -> list[str]:
     if all(source["kind"] != "webdataset" for source in sources):
         return []
     from ..._datasets.formats.webdataset import AS_RELEASED
-    from ..._datasets.kept_listing import KeptListing
+    from ..._listing.kept_listing import KeptListing
 
     sources = [source if source["repository"] else source | {AS_RELEASED: True} for source in sources]
     try:
@@ -123,6 +123,6 @@ def _released_tar_shards(run: Run, corpus: str) -> list[str]:
 @cache
 def _former_shards(run: Run, corpus: str) -> list[str]:
     """Digests of the shards of a corpus, without the further endings that a listed file may have."""
-    from ..._datasets.listing import digest_shards
+    from ..._listing.corpus import digest_shards
 
     return digest_shards(run.config["corpora"][corpus]["sources"], run.audit.shard_count(corpus), endings=False)

@@ -12,7 +12,7 @@ from pathlib import Path
 
 from ..._base.identity import hash_text
 from ..._compat.conversions import read_object
-from ..._datasets.listing import LISTED_FILES
+from ..._listing.corpus import LISTED_FILES
 from ...errors import VidmemError
 from .. import reread
 from ..run.context import Run

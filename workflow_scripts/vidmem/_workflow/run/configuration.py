@@ -22,7 +22,7 @@ from ..._config.schema import Config, load_schema
 from ..._config.sharding import FITTED, MINIATURE, models_to_fit
 from ..._config.strict_yaml import read_strictly
 from ..._config.typed_settings import type_settings
-from ..._datasets.listing_files import KEPT_LISTS
+from ..._listing.listing_files import KEPT_LISTS
 from ..._models.families.records import family_pipelines, official_call
 from ..._models.trainer_outputs import loose_notices, place_trainings
 from ...errors import VidmemError

@@ -8,7 +8,7 @@ import numpy as np
 from PIL import ExifTags
 
 from ..._base.machine.faults import suppress_file_faults
-from ..._datasets.folders.contents import content_at
+from ..._datasets.contents import content_at
 from ..._datasets.items.guesses import spread
 from ..._datasets.items.item import Item
 from ..._video.images import open_picture

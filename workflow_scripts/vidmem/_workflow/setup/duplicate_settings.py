@@ -12,7 +12,7 @@ from typing import Any
 from ..._base.text import on_one_line
 from ..._config.strict_yaml import read_strictly
 from ..._datasets.items.item import UNREAD
-from ..._datasets.listing import list_source
+from ..._listing.corpus import list_source
 from ..._tools.split.folder import SplitFolder
 from ...errors import VidmemError
 from .first_pass import first_pass_by_size, with_chosen_first_pass

@@ -22,11 +22,11 @@ from ..._config.checks import OF_FOLDERS
 from ..._config.completion import complete_config
 from ..._config.schema import Config, load_schema
 from ..._config.strict_yaml import read_strictly
-from ..._datasets.folders.named_files import matching_paths
 from ..._datasets.items.item import VIDEO_SUFFIXES, Item, readable
 from ..._datasets.layouts import LAYOUTS, is_still
-from ..._datasets.samples.first_frames import checked_folder
-from ..._datasets.samples.listing import as_source
+from ..._listing.folders.named_files import matching_paths
+from ..._listing.samples.first_frames import checked_folder
+from ..._listing.samples.listing import as_source
 from ...errors import VidmemError
 from .first_pass import first_pass_by_size, with_chosen_first_pass
 from .folder_options import OF_MODEL, READING, Parser, add_options

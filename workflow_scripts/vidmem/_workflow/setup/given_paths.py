@@ -7,13 +7,13 @@ import os
 from pathlib import Path
 
 from ..._base.text import on_one_line
-from ..._datasets.folders.caption_lists import PATH_LISTS
-from ..._datasets.folders.episode_lists import is_episode_list
-from ..._datasets.folders.tree import is_packed, matcher
-from ..._datasets.folders.unread_files import remedy_of
 from ..._datasets.items.places import ARRAY, array_name, parse_part
-from ..._datasets.own_layouts import list_folder
-from ..._datasets.trainers.name_parts import FOOTAGE_SUFFIXES
+from ..._listing.folders.caption_lists import PATH_LISTS
+from ..._listing.folders.episode_lists import is_episode_list
+from ..._listing.folders.tree import is_packed, matcher
+from ..._listing.folders.unread_files import remedy_of
+from ..._listing.own_layouts import list_folder
+from ..._listing.trainers.name_parts import FOOTAGE_SUFFIXES
 from ...errors import VidmemError
 
 LIST_ENDINGS = (".csv", ".tsv", ".jsonl", ".ndjson", ".parquet", ".xlsx")

@@ -16,7 +16,7 @@ from pathlib import Path
 
 from ..._base.machine.system import relative
 from ..._base.text import short_name, some
-from ..._datasets.folders.named_files import CAPTION_LIST, matching_paths
+from ..._listing.folders.named_files import CAPTION_LIST, matching_paths
 from ...errors import VidmemError
 from .given_paths import file_around, is_footage, is_list, may_hold_items, no_set_error, part_of_file
 from .path_words import SEPARATOR, expanded

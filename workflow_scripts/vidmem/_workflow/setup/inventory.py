@@ -15,31 +15,31 @@ from ..._base.text import on_one_line, short_name, some
 from ..._config.schema import Config
 from ..._datasets.arrays.range_words import range_in_words, range_of_item
 from ..._datasets.arrays.set_axes import UNCERTAIN_AXES
-from ..._datasets.folders.contents import content_at
-from ..._datasets.folders.lerobot import EPISODES, UNKNOWN_EPISODES
-from ..._datasets.folders.logged_samples import EVENT_FILES
-from ..._datasets.folders.media_tables import MASK_COLUMNS, TABLES
-from ..._datasets.folders.sequences import FEW_IMAGES, PHOTOGRAPHS
-from ..._datasets.folders.tiff_pages import TIFF_PAGES
+from ..._datasets.contents import content_at
 from ..._datasets.items.guesses import spread
 from ..._datasets.items.item import Item, names_image
 from ..._datasets.items.places import MEMBER, parse_part
-from ..._datasets.items.segments import ALREADY_CUT, SEGMENTS, WRONG_TIMES
-from ..._datasets.layouts import is_still
-from ..._datasets.list_root import OTHER_ROOT
-from ..._datasets.listing import LISTED_FILES, listed_items
-from ..._datasets.reading import Wanted
-from ..._datasets.recording import Recording
-from ..._datasets.roles.reasons import (
+from ..._datasets.items.roles import (
     BY_MARK,
     Reason,
     Role,
     reason_of,
 )
-from ..._datasets.samples.listing import Made, left_out_items, list_made
-from ..._datasets.samples.tiles import UNSPLIT_SHEETS
-from ..._datasets.trainers.named_prompts import prompts_in_names
-from ..._datasets.trainers.sample_names import names_setting
+from ..._datasets.items.segments import ALREADY_CUT, SEGMENTS, WRONG_TIMES
+from ..._datasets.layouts import is_still
+from ..._datasets.reading import Wanted
+from ..._datasets.recording import Recording
+from ..._datasets.sample_provenance import UNSPLIT_SHEETS
+from ..._listing.corpus import LISTED_FILES, listed_items
+from ..._listing.folders.lerobot import EPISODES, UNKNOWN_EPISODES
+from ..._listing.folders.logged_samples import EVENT_FILES
+from ..._listing.folders.media_tables import MASK_COLUMNS, TABLES
+from ..._listing.folders.sequences import FEW_IMAGES, PHOTOGRAPHS
+from ..._listing.folders.tiff_pages import TIFF_PAGES
+from ..._listing.list_root import OTHER_ROOT
+from ..._listing.samples.listing import Made, left_out_items, list_made
+from ..._listing.trainers.named_prompts import prompts_in_names
+from ..._listing.trainers.sample_names import names_setting
 from ..._video.decode import read_image
 from ..._video.files import check_file
 from ..._video.images import COMPOSITED, SCALED, Look

@@ -14,9 +14,9 @@ from typing import NamedTuple
 from ..._config.schema import Config
 from ..._datasets.items.item import Item, readable
 from ..._datasets.items.places import array_name
-from ..._datasets.listing import listed_items
-from ..._datasets.roles.reasons import NAMED_ARRAYS, TEST_ARRAYS
-from ..._datasets.samples.listing import as_source
+from ..._datasets.items.roles import NAMED_ARRAYS, TEST_ARRAYS
+from ..._listing.corpus import listed_items
+from ..._listing.samples.listing import as_source
 from ...errors import VidmemError
 
 UNNAMED_SAMPLES, TEST_OF_TRAINING, HELD_OUT, TRAINING, NAMED_SAMPLES, ASKED_FOR = range(6)

@@ -16,9 +16,9 @@ from typing import Any
 from ..._config.schema import Config
 from ..._datasets.items.guesses import Guesses, spread
 from ..._datasets.items.item import Place, names_image
-from ..._datasets.listing import listed_items
-from ..._datasets.samples.listing import Made, list_made
-from ..._datasets.samples.tiles import has_lattices, tiles_of
+from ..._listing.corpus import listed_items
+from ..._listing.samples.listing import Made, list_made
+from ..._listing.samples.tiles import has_lattices, tiles_of
 from ...errors import VidmemError
 
 MOST_ITEMS = 2000
@@ -61,7 +61,7 @@ def training_sizes(sources: Iterable[Config]) -> list[list[int]]:
 
 
 def _size_at(place: Place) -> tuple[int, ...]:
-    from ..._datasets.folders.contents import glimpses
+    from ..._datasets.contents import glimpses
 
     frames = glimpses(place)
     return frames[0].shape[:2] if frames else ()
@@ -93,7 +93,7 @@ def _alike(grids: Iterable[Place], images: Iterable[Place]) -> list[bool]:
     import cv2
     import numpy as np
 
-    from ..._datasets.folders.contents import glimpses
+    from ..._datasets.contents import glimpses
 
     def small(place: Place) -> tuple[np.ndarray, float]:
         frames = glimpses(place) or [np.zeros((THUMBNAIL_PIXELS, THUMBNAIL_PIXELS, 3), np.uint8)]

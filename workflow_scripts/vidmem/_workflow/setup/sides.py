@@ -17,15 +17,15 @@ from typing import Any
 
 from ..._config.coverage import is_whole
 from ..._config.schema import Config
-from ..._datasets.folders.episode_lists import is_episode_list
-from ..._datasets.folders.folder import Folder
-from ..._datasets.folders.folder_segments import FolderSegments
-from ..._datasets.folders.named_files import walk_source
-from ..._datasets.folders.sequences import EVERY_FRAME
-from ..._datasets.folders.tree import is_packed, matcher
-from ..._datasets.list_root import PATH, root_of_list
-from ..._datasets.samples.listing import as_source, is_folder
-from ..._datasets.trainers.name_parts import FOOTAGE_SUFFIXES
+from ..._listing.folders.episode_lists import is_episode_list
+from ..._listing.folders.folder import Folder
+from ..._listing.folders.folder_segments import FolderSegments
+from ..._listing.folders.named_files import walk_source
+from ..._listing.folders.sequences import EVERY_FRAME
+from ..._listing.folders.tree import is_packed, matcher
+from ..._listing.list_root import PATH, root_of_list
+from ..._listing.samples.listing import as_source, is_folder
+from ..._listing.trainers.name_parts import FOOTAGE_SUFFIXES
 from ...errors import VidmemError
 from .shared_arrays import Claims, claims_of, lost_arrays, names_a_part
 from .sheet_keys import sheet_keys

@@ -11,13 +11,13 @@ from itertools import islice
 
 from ..._config.coverage import is_whole
 from ..._config.schema import Config
-from ..._datasets.folders.sequences import EVERY_FRAME
 from ..._datasets.items.guesses import spread
 from ..._datasets.items.item import Item
 from ..._datasets.items.places import is_joined, is_stack
 from ..._datasets.layouts import is_still
-from ..._datasets.listing import LISTED_FILES, listed_items
-from ..._datasets.samples.listing import list_made
+from ..._listing.corpus import LISTED_FILES, listed_items
+from ..._listing.folders.sequences import EVERY_FRAME
+from ..._listing.samples.listing import list_made
 from ...errors import VidmemError
 
 PROBED = 4
@@ -75,6 +75,6 @@ def _are_images(samples: Sequence[Item]) -> bool:
 
 
 def _is_grey(item: Item) -> bool:
-    from ..._datasets.folders.contents import glimpses
+    from ..._datasets.contents import glimpses
 
     return any((frame == frame[..., :1]).all() for frame in glimpses(item.place))

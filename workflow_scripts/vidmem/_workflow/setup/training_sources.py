@@ -6,8 +6,8 @@ from itertools import islice
 
 from ..._base.text import on_one_line, short_name, some
 from ..._config.schema import Config
-from ..._datasets.listing import LISTED_FILES, listed_items
-from ..._datasets.source_names import AUTO, File, named_sources, setting_of, ways_in_words
+from ..._listing.corpus import LISTED_FILES, listed_items
+from ..._listing.source_names import AUTO, File, named_sources, setting_of, ways_in_words
 
 
 def source_lines(config: Config, corpus: str) -> list[str]:

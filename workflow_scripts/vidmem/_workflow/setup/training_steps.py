@@ -10,12 +10,12 @@ from pathlib import Path
 from ..._base.identity import hash_text
 from ..._base.text import short_name, some
 from ..._config.schema import Config
-from ..._datasets.samples.listing import list_made
-from ..._datasets.trainers.checkpoint_files import find_weights
-from ..._datasets.trainers.name_parts import split_tile
-from ..._datasets.trainers.other_trainers import OTHER_TRAINER
-from ..._datasets.trainers.sample_names import AUTO, NONE, SampleName, names_setting, read_sample_names
-from ..._datasets.trainers.user_pattern import CHOICES, USER_PATTERN, WHERE, compile_pattern
+from ..._listing.samples.listing import list_made
+from ..._listing.trainers.checkpoint_files import find_weights
+from ..._listing.trainers.name_parts import split_tile
+from ..._listing.trainers.other_trainers import OTHER_TRAINER
+from ..._listing.trainers.sample_names import AUTO, NONE, SampleName, names_setting, read_sample_names
+from ..._listing.trainers.user_pattern import CHOICES, USER_PATTERN, WHERE, compile_pattern
 from ...errors import VidmemError
 
 MAX_NAMED_RUNS = 4

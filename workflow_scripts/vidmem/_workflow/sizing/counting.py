@@ -19,15 +19,15 @@ from ..._base.identity import hash_text
 from ..._base.lists.list_files import open_list
 from ..._base.machine.faults import raise_if_machine_fault
 from ..._config.schema import Config
-from ..._datasets.folders.tree import is_packed
 from ..._datasets.formats.published_layouts import LISTS, list_parts
-from ..._datasets.fraction import is_partial
 from ..._datasets.items.guesses import spread
 from ..._datasets.items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, make_item
 from ..._datasets.layouts import LAYOUTS, is_still
-from ..._datasets.listing import listed_items, spread_item
-from ..._datasets.listing_files import Line, digest_lists, drafting, folder_of_run, publish, read_lines
-from ..._datasets.repeated_captions import most_items
+from ..._listing.corpus import listed_items, spread_item
+from ..._listing.folders.tree import is_packed
+from ..._listing.fraction import is_partial
+from ..._listing.listing_files import Line, digest_lists, drafting, folder_of_run, publish, read_lines
+from ..._listing.repeated_captions import most_items
 from ...errors import VidmemError
 
 FIRST_ITEMS = 1000
@@ -137,7 +137,7 @@ def count_listed(items: Iterable[Item], windows: int = 1) -> Count:
 def _count_source(source: Config, exact_up_to: float) -> Count:
     """Count what is read of a source. Unless it is listed, a part by repeated captions gets its largest size."""
     if source.get("repository"):
-        from ..._datasets.hub_datasets import located
+        from ..._listing.hub_datasets import located
 
         source = located(source)
     count, rows = _count_cheaply(source)

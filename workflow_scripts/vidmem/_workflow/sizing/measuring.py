@@ -12,10 +12,10 @@ from statistics import fmean
 from ..._base.machine.faults import suppress_file_faults
 from ..._config.schema import Config
 from ..._config.sharding import CorpusSize
-from ..._datasets.folders.tree import is_packed
 from ..._datasets.items.guesses import spread
 from ..._datasets.items.item import Item
-from ..._datasets.samples.listing import list_made
+from ..._listing.folders.tree import is_packed
+from ..._listing.samples.listing import list_made
 from ...errors import VidmemError
 from .counting import (
     SAMPLED_FILES,

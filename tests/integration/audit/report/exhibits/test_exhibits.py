@@ -24,7 +24,7 @@ from vidmem._audit.report.rate_tables import HELD_OUT, memorization_rows, real_r
 from vidmem._audit.search.scores import VerdictRule, prompt_verdicts
 from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._base.statistics import IntervalRule
-from vidmem._datasets.samples.skipped_stages import NOT_DONE, not_done_for_files
+from vidmem._listing.samples.skipped_stages import NOT_DONE, not_done_for_files
 from vidmem._video_paper.detection.evaluation import why_not_defined
 from vidmem._video_paper.detection.tables import judged_tables, not_done_table
 from workflow_helpers import ROOT

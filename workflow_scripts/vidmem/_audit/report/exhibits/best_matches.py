@@ -11,7 +11,7 @@ import pandas as pd
 
 from ...._base.store import load_table, stacked
 from ...._datasets.clip_frames import Frames, sets_of
-from ...._datasets.samples.provenance import file_of
+from ...._datasets.sample_provenance import file_of
 from ...._video.frames import fit_frames
 from .playable_clips import side_by_side
 from .run import Run

@@ -10,7 +10,7 @@ from typing import Any
 import pandas as pd
 
 from ...._base.clip_table import usable
-from ...._datasets.trainers.sample_names import AUTO
+from ...._listing.trainers.sample_names import AUTO
 from ....errors import VidmemError
 from ...decide.results import Results
 from ..checkpoint_answer import NOT_MEASURED

@@ -7,7 +7,7 @@ from typing import Any
 
 import pandas as pd
 
-from ...._datasets.samples.provenance import file_of
+from ...._datasets.sample_provenance import file_of
 from ...._metrics.registry import KINDS
 from ...calibrate.labels import label_rows_of
 
