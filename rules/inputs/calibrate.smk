@@ -13,9 +13,7 @@ def digest_of_source_tables(wildcards):
     """Digest of the tables that may have the column of sources. No shard changes when somebody edits that column."""
     if not column_of(SOURCES_SETTING):
         return ""
-    from vidmem._base.code_digest import digest_modules
-from vidmem._base.code_location import library_of
-from vidmem._listing.source_column import tables_of
+    from vidmem._listing.source_column import tables_of
 
     datasets = config["corpora"][wildcards.corpus]["sources"]
     return digest_files(*(str(table) for dataset in datasets for table in tables_of(dataset)))
