@@ -15,7 +15,7 @@ import pytest
 from vidmem._base.code_digest import imported_modules
 
 LAYERS = (
-    ("errors",),
+    ("errors", "_records"),
     ("_compat",),
     ("_base",),
     ("_config",),

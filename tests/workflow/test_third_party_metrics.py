@@ -16,7 +16,7 @@ import vidmem
 from long_videos import EDITS, seconds, write
 from plugin_packages import write_plugin
 from vidmem._audit.decide.recall import Recall
-from vidmem._audit.report.motion_recall import AMONG_FEW
+from vidmem._audit.report.answer_words import AMONG_FEW
 from vidmem.extend import register_metric, unregister
 from workflow_helpers import ROOT
 

@@ -9,20 +9,24 @@ import warnings
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from pathlib import Path
-from typing import Any
+from typing import Any, cast
 
 import cv2
 import numpy as np
 import pandas as pd
 
 from .._audit.report.checkpoints import checkpoints_table
-from .._audit.report.match_rows import COLUMNS, NUMBERS, TEXTS
-from .._audit.report.outcome import overall_answer
+from .._audit.report.match_rows import NUMBERS, TEXTS, table_of
+from .._audit.report.outcome import n_copies, overall_answer
 from .._audit.report.phrases import match_sentence
 from .._audit.report.verdict_file import read_verdict
 from .._audit.verify.grades import SCENE
 from .._base.store import CheckedArray, load_csv, load_tables
+from .._compat.match_reasons import current_matches
 from .._datasets.recording import Recording
+from .._metrics.registry import KINDS
+from .._records.match import Match
+from .._records.verdict import Verdict
 from .._video.stored_frames import at_set_size
 from .._weights.pinned import weights_in
 from .._workflow.followed_files import WORKING_FOLDER
@@ -72,9 +76,10 @@ class Comparison:
         lines = [
             "A verified copy." if self.verified else "The same scene, but no verified copy." if scene else "No verified copy."
         ]
-        for best in strongest_first(self.matches).drop_duplicates("kind").sort_values("kind").to_dict("records"):
-            found = f"no score: {best['reason']}" if np.isnan(best["score"]) else f"{best['score']:.2f}  {_sentence(best)}"
-            lines.append(f"{best['kind']:8} {found}")
+        for row in strongest_first(self.matches).drop_duplicates("kind").sort_values("kind").to_dict("records"):
+            best = Match.from_row(row)
+            text = f"no score: {best.reason}" if np.isnan(best.score) else f"{best.score:.2f}  {match_sentence(best)}"
+            lines.append(f"{best.kind:8} {text}")
         return "\n".join(lines)
 
 
@@ -82,13 +87,9 @@ def strongest_first(matches: pd.DataFrame) -> pd.DataFrame:
     return matches.sort_values(["verified", "memorized", "flagged", "score"], ascending=False, kind="stable")
 
 
-def _finding(match: dict[str, Any]) -> str:
+def _finding(match: Match) -> str:
     """The strongest of the three words that holds for a flagged pair."""
-    return "verified copy" if match["verified"] else "memorized" if match["memorized"] else "flagged"
-
-
-def _sentence(match: dict[str, Any]) -> str:
-    return match_sentence(match | {"generated": match["generated_id"], "training": match["training_id"]})
+    return "verified copy" if match.verified else "memorized" if match.memorized else "flagged"
 
 
 @dataclass(frozen=True, eq=False, repr=False)
@@ -125,7 +126,7 @@ class Result:
     @property
     def checkpoints(self) -> pd.DataFrame:
         """A row for each training step, with the columns of tables/checkpoints.csv. It is empty if no file name states one."""
-        return checkpoints_table(self.verdict)
+        return checkpoints_table(cast(Verdict, self.verdict))
 
     def __repr__(self) -> str:
         return "\n".join(self.verdict["summary"])
@@ -133,11 +134,14 @@ class Result:
     def _repr_html_(self) -> str:
         rows = []
         flagged = strongest_first(self.matches[self.matches["flagged"]]).drop_duplicates(["model", "generated_id"])
-        for match in flagged.head(PAIRS).to_dict("records"):
-            corpus, middle = self.verdict["models"][match["model"]].get("corpus", "*"), np.nan_to_num(match["duration_s"]) / 2
-            sample = self._image(f"generated-{match['model']}", match["generated_id"], match["generated_s"] + middle)
-            source = self._image(f"corpus-{corpus}", match["training_id"], match["training_s"] + middle * match["speed"])
-            told = html.escape(f"{match['kind']} {match['score']:.2f}, {_finding(match)}: {_sentence(match)}")
+        for match in map(Match.from_row, flagged.head(PAIRS).to_dict("records")):
+            corpus = self.verdict["models"][match.model].get("corpus", "*")
+            times = np.array([match.sample_s, match.source_s, match.duration_s, match.speed], float)
+            sample_s, source_s, duration_s, speed = times
+            middle = np.nan_to_num(duration_s) / 2
+            sample = self._image(f"generated-{match.model}", match.sample, sample_s + middle)
+            source = self._image(f"corpus-{corpus}", match.source, source_s + middle * speed)
+            told = html.escape(f"{match.kind} {match.score:.2f}, {_finding(match)}: {match_sentence(match)}")
             rows.append(f'<tr><td>{sample}</td><td>{source}</td><td style="text-align: left">{told}</td></tr>')
         table = f"<table><tr><th>Sample</th><th>Training data</th><th></th></tr>{''.join(rows)}</table>" if rows else ""
         return f"<pre>{html.escape(repr(self))}</pre>{table}"
@@ -197,19 +201,16 @@ def load_results(path: Path | str) -> Result:
         matches = read_matches(table)
     else:
         matches = _worst_matches(verdict)
-        if any(
-            model["content"].get("verified", {}).get("n", 0) > len(model["content"]["worst"])
-            for model in verdict["models"].values()
-        ):
+        if any(n_copies(model) > len(model["content"]["worst"]) for model in verdict["models"].values()):
             warnings.warn(f"{path} has no tables/matches.csv, so the result lacks some of its copies.", stacklevel=2)
     if "training_sources" not in next(iter(verdict["models"].values())):  # releases knew only copies and files
         matches = matches.assign(memorized=matches["verified"], training_source=matches["training_file"])
-    return Result(matches, verdict, root)
+    return Result(matches, dict(verdict), root)
 
 
 def read_matches(file: Path) -> pd.DataFrame:
     """A table of matches from its CSV file. A missing number is NaN, and a missing text is ''."""
-    return load_csv(file, dtype=dict.fromkeys(TEXTS, str), na_values={name: [""] for name in NUMBERS})
+    return current_matches(load_csv(file, dtype=dict.fromkeys(TEXTS, str), na_values={name: [""] for name in NUMBERS}))
 
 
 def records_of(matches: pd.DataFrame) -> list[dict[str, Any]]:
@@ -217,16 +218,24 @@ def records_of(matches: pd.DataFrame) -> list[dict[str, Any]]:
     return json.loads(matches.to_json(orient="records"))
 
 
-def _worst_matches(verdict: dict[str, Any]) -> pd.DataFrame:
-    """The ten strongest matches of each model and kind. Releases stored no table of all."""
-    rows = [
-        {"model": name, "kind": kind, "threshold": model[kind]["definition"].get("threshold"), "speed": 1.0, "verified": False}
-        | {f"{side}_file": match[side] for side in ("generated", "training")} | match
-        | {"generated_id": match["generated"], "training_id": match["training"], "flagged": match["memorised"]}
-        for name, model in verdict["models"].items() for kind in ("content", "motion") for match in model[kind]["worst"]
-    ]  # fmt: skip
-    table = pd.DataFrame(rows, columns=COLUMNS).astype(dict.fromkeys(NUMBERS, float) | {"flagged": bool, "verified": bool})
-    table["memorized"] = table["memorized"].eq(True) | table["verified"]
-    table["tested"] = table["verified"]
-    table["more_versions"] = False
-    return table.assign(**{name: table[name].astype(object).fillna("") for name in TEXTS})
+def _worst_matches(verdict: Verdict) -> pd.DataFrame:
+    """The ten strongest matches of each model and kind, as a table of matches. The first releases stored no table of all."""
+    matches = []
+    for name, model in verdict["models"].items():
+        for kind in KINDS:
+            threshold = model[kind]["definition"].get("threshold")
+            for match in map(Match.from_verdict, model[kind]["worst"]):
+                is_copy = bool(match.verified)
+                matches.append(
+                    replace(
+                        match,
+                        model=name,
+                        kind=kind,
+                        threshold=np.nan if threshold is None else threshold,
+                        speed=1.0 if match.speed is None else match.speed,
+                        memorized=match.memorized or is_copy,
+                        tested=is_copy,
+                        more_versions=False,
+                    )
+                )
+    return table_of(matches)

@@ -125,6 +125,30 @@ class Code(StrEnum):
     OVERRULED = auto()
     """A person has changed the finding on a pair. The detail names both findings."""
 
+    # What explains the finding on a match
+    DECIDED = auto()
+    """A person has decided on the pair."""
+    DISMISSED = auto()
+    """A file of labels gives the pair a 0."""
+    TEMPLATE = auto()
+    """What matches is a template of many training items."""
+    REGULARIZATION = auto()
+    """The training item is a regularization image."""
+    CONTESTED = auto()
+    """The pixels agree, but a rival in the training data is nearly as close."""
+    RARE_SCENE = auto()
+    """Few training files have the scene."""
+
+    # What limits an answer, or a row of the gate
+    OWN_PROMPTS = auto()
+    """The bound assumes that each sample has its own prompt."""
+    GRAINY = auto()
+    """The samples are grainy, as noise is."""
+    RAISED_THRESHOLD = auto()
+    """Real items score too high for the threshold that stands in for a calibrated one."""
+    TOO_FEW = auto()
+    """The rate has risen, but there are too few prompts to tell that from chance."""
+
     # Why a split puts an item where it does
     BRIDGE = auto()
     """It shares footage or a scene with both sides."""

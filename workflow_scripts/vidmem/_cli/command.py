@@ -14,7 +14,7 @@ import re
 import shutil
 import sys
 from argparse import Namespace
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from itertools import pairwise, takewhile
 from pathlib import Path
@@ -28,6 +28,7 @@ from .._base.machine.faults import MachineError
 from .._base.machine.system import WINDOWS, as_typed, relative
 from .._config.first_look import BRIEF, TOLD_LOADING, VERBOSE, is_of_folders
 from .._config.strict_yaml import read_strictly
+from .._records.verdict import ModelVerdict, Verdict
 from .._tools.follow.stopping import Stop
 from .._workflow.outdated_verdict import OUTDATED
 from .._workflow.setup.folder_options import OF_MODEL, READING
@@ -134,10 +135,11 @@ def _follow(given: Namespace) -> int:
         _link_name(given.name, follower.root)
 
         def has_failed() -> bool:
-            return stops_training(follower.verdict, given.fail_on_copies, given.fail_on_memorized)
+            verdict = follower.verdict
+            return verdict is not None and stops_training(verdict, given.fail_on_copies, given.fail_on_memorized)
 
         has_compared = follower.run(has_failed)
-        if not has_compared:
+        if not has_compared or follower.verdict is None:
             return 1 if follower.verdict else 130
         # An early answer is often inconclusive, so only the last one counts.
         is_unclear = given.fail_on_inconclusive and _is_inconclusive(follower.verdict["models"].values())
@@ -164,14 +166,15 @@ def _has_failed(given: Namespace, root: Path) -> bool:
     )
 
 
-def _is_inconclusive(models: Iterable[Mapping[str, Any]]) -> bool:
+def _is_inconclusive(models: Iterable[ModelVerdict]) -> bool:
     """Whether some model is neither cleared nor memorized by content. --fail-on-memorized covers the latter."""
     from .._audit.report.outcome import overall_answer
 
     return any(model["content"]["answer"] != "replays" and overall_answer([model]) != "no evidence" for model in models)
 
 
-def _stored(root: Path, command: str) -> dict[str, Any]:
+def _stored(root: Path, command: str) -> Verdict:
+    """The verdict of a command. That of `content` has only `outcome` and `models`."""
     return json.loads((root / ("content.json" if command == "content" else "verdict.json")).read_text(encoding="utf-8"))
 
 
@@ -189,16 +192,15 @@ def _answer(root: Path, command: str, as_json: bool) -> tuple[Any, bool]:
     file = root / ("content.csv" if command == "content" else "verdict.json")
     if not file.is_file():
         raise VidmemError("a run that ends in an answer", "no such file", str(file), "leave out targets and --until")
-    verdict = {} if command == "content" else json.loads(file.read_text(encoding="utf-8"))
+    verdict = None if command == "content" else _stored(root, command)
     if verdict and not as_json:
         return verdict, any(model["content"]["verified"]["n"] for model in verdict["models"].values())
     from .._api.results import load_results, read_matches, records_of, strongest_first
 
     matches = load_results(root).matches if verdict else read_matches(file)
     copies = records_of(strongest_first(matches[matches["verified"]]))
-    return {"copies": copies} | (
-        verdict or {"matches": records_of(matches), "outcome": _stored(root, command).get("outcome")}
-    ), bool(copies)
+    result = verdict or {"matches": records_of(matches), "outcome": _stored(root, command).get("outcome")}
+    return {"copies": copies, **result}, bool(copies)
 
 
 def _end(given: Namespace, result: Any, has_copies: bool) -> int:

@@ -12,6 +12,7 @@ from pathlib import Path
 
 from .._base.code_location import workflow_folder
 from .._config.schema import load_schema
+from .._records.compared import as_compared_verdict
 from .._workflow.outdated_verdict import contradicting_table
 from ..errors import VidmemError
 from .follow_options import CORES
@@ -76,8 +77,8 @@ def compare_results(given: Namespace, new: str) -> int:
     rules = {key: about["default"] for key, about in sections["gate"]["properties"].items() if "default" in about}
     if given.fail_on_memorized:
         rules["new_sources"] = 0
-    before = read_verdict(verdict_path(given.subject), "the older verdict")
-    now = read_verdict(verdict_path(new), "the new verdict")
+    before = as_compared_verdict(read_verdict(verdict_path(given.subject), "the older verdict"))
+    now = as_compared_verdict(read_verdict(verdict_path(new), "the new verdict"))
     if newer := contradicting_table(verdict_path(new)):
         raise VidmemError("a current verdict", f"one that {newer} contradicts", new, "run vidmem audit again")
     table = gate_table(now, with_other_samples(now, before), rules, sections["interval"]["properties"]["level"]["default"])

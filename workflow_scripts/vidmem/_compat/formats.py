@@ -13,14 +13,15 @@ from functools import reduce
 from operator import getitem
 from os.path import exists
 from pathlib import Path, PurePath
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Final
 
 from ..errors import VidmemError
 
 if TYPE_CHECKING:
     import pandas as pd
 
-KNOWN = {"verdict": 2, "detectors": 3, "thresholds": 2, "matches": 2, "scores": 2}
+VERDICT_FORMAT: Final = 2
+KNOWN = {"verdict": VERDICT_FORMAT, "detectors": 3, "thresholds": 2, "matches": 2, "scores": 2}
 """Kind of stored file -> number of its latest layout, which this state writes. It reads the earlier ones, too."""
 
 

@@ -12,9 +12,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from .._records.compared import ComparedModel, ComparedVerdict
 from .older_audits import leaving, setting_of, version_numbers
-
-Model = Mapping[str, Any]
 
 LAST_RELEASE = (0, 6, 0)
 """The last version with the former protocol."""
@@ -31,7 +30,7 @@ RAMVID_SAMPLES = (2000, 1000)
 """As released, and now."""
 
 
-def with_other_protocol(now: Mapping[str, Any], before: Mapping[str, Any], pairs: Mapping[str, str]) -> Mapping[str, Any]:
+def with_other_protocol(now: ComparedVerdict, before: ComparedVerdict, pairs: Mapping[str, str]) -> ComparedVerdict:
     """The older of two verdicts with the marks of this module. Between verdicts of one protocol, each change is the user's.
 
     Args:
@@ -50,20 +49,21 @@ def with_other_protocol(now: Mapping[str, Any], before: Mapping[str, Any], pairs
     return {**before, "models": models}
 
 
-def _with_motion_changes(now: Model, before: Model) -> Model:
+def _with_motion_changes(now: ComparedModel, before: ComparedModel) -> ComparedModel:
     changes = {key: note for (key, value), note in MOTION_CHANGES.items() if setting_of(now["motion"], key) == value}
     if not changes:
         return before
     # The former baseline is not that of today's scores, and may be so high that the gate would call itself blind.
-    motion = leaving(before["motion"], [*changes]) | {"held_out": None}
+    motion = leaving(before["motion"], [*changes])
+    motion["held_out"] = None
     return {**before, "motion": motion, "other_motion": "; ".join(changes.values())}
 
 
-def _has_papers_prompts(model: Model) -> bool:
+def _has_papers_prompts(model: ComparedModel) -> bool:
     return model.get("corpus") in WEBVID_CORPORA and model.get("prompt_choice", {}).get("rank") == "duplicates"
 
 
-def _why_other_prompts(name: str, now: Model, before: Model) -> str:
+def _why_other_prompts(name: str, now: ComparedModel, before: ComparedModel) -> str:
     """The change of vidmem that explains why a model has other prompts; '' if it has the same, or none explains it."""
     if now["prompts"] == before["prompts"]:
         return ""
@@ -77,7 +77,8 @@ def _why_other_prompts(name: str, now: Model, before: Model) -> str:
     if choice["rank"] not in ("copies", "curated", "file") or before["prompts"] is None:
         return ""
     n_missing = now["training"]["n_clips"] - now["training"]["n_compared"]
-    n_missing += now.get("unusable", {}).get("held_out", {}).get("n", 0)
+    if held_out := now.get("unusable", {}).get("held_out"):
+        n_missing += held_out["n"]
     n_replaced = len({*before["prompts"]} - {*now["prompts"]})
     if n_replaced > n_missing:
         return ""
@@ -85,7 +86,7 @@ def _why_other_prompts(name: str, now: Model, before: Model) -> str:
     return f"{n_replaced} prompts differ: captions whose video is missing now come last, or you have changed the prompts"
 
 
-def is_released_model(now: Model, before: Model) -> bool:
+def is_released_model(now: ComparedModel, before: ComparedModel) -> bool:
     """Whether both audits are of one model, so that only the protocol makes them differ.
 
     A verdict does not state how samples were generated. So equal weights count only if no common prompt is newly memorized.
@@ -96,7 +97,7 @@ def is_released_model(now: Model, before: Model) -> bool:
     return has_equal_samples or (has_equal_weights and (_memorized_prompts(now) - known).isdisjoint(before["prompts"] or ()))
 
 
-def cells_for_other_prompts(cells: Mapping[str, Any], now: Model, before: Model) -> dict[str, Any]:
+def cells_for_other_prompts(cells: Mapping[str, Any], now: ComparedModel, before: ComparedModel) -> dict[str, Any]:
     """The cells that change in a row on new copies or sources, if these may come from prompts that only the new audit has."""
     if cells["passes"] or "other_prompts" not in before or _memorized_prompts(now) <= {*(before["prompts"] or ())}:
         return {}
@@ -105,13 +106,13 @@ def cells_for_other_prompts(cells: Mapping[str, Any], now: Model, before: Model)
     return {"note": f"{cells['note']}; {before['other_prompts']}: audit the older model again to see if it copies them, too"}
 
 
-def _hashes(model: Model) -> dict[str, Any]:
+def _hashes(model: ComparedModel) -> dict[str, Any]:
     """The hashes of a model's files, and of those of its adapters and other parts."""
     record = model.get("model", {})
     return {name: part.get("files") for name, part in {"": record, **record.get("components", {})}.items()}
 
 
-def _fetched_today(older: Mapping[str, Any], now: Model) -> dict[str, Any]:
+def _fetched_today(older: Mapping[str, Any], now: ComparedModel) -> dict[str, Any]:
     """Older hashes without the files of a repository that are no longer fetched: releases took every variant of its weights."""
     record = now.get("model", {})
     kept = dict(older)
@@ -121,5 +122,5 @@ def _fetched_today(older: Mapping[str, Any], now: Model) -> dict[str, Any]:
     return kept
 
 
-def _memorized_prompts(model: Model) -> set[str]:
+def _memorized_prompts(model: ComparedModel) -> set[str]:
     return {*model["content"].get("memorized", {}).get("prompts", ())}

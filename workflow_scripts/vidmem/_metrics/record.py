@@ -5,16 +5,18 @@ from __future__ import annotations
 import math
 from collections.abc import Callable
 from dataclasses import dataclass, replace
+from typing import Final
 
 import numpy as np
 
+from .._records.values import Kind
 from ..errors import VidmemError
 from .flow_encoder import FlowEncoder
 from .motion_rule import MotionRule
 
-KINDS = ("content", "motion")
+KINDS: tuple[Kind, Kind] = ("content", "motion")
 """What every audit gives a verdict on."""
-REGIONS = "regions"
+REGIONS: Final = "regions"
 """The verdict on parts of the frame, which an audit gives beside them if the configuration asks for it."""
 OWN = "_own"
 """Ending of a metric's name in the table of scores, for a sample against the training clip whose caption prompted it."""

@@ -14,6 +14,8 @@ from .information import frame_information
 
 WHOLE = ""
 """Text of the box that is the whole frame."""
+WHOLE_PICTURE = "the whole picture"
+"""That box in words. Verdicts store them."""
 
 
 class Box(NamedTuple):
@@ -45,6 +47,8 @@ class Box(NamedTuple):
 
 FRAME = Box(0.0, 0.0, 1.0, 1.0)
 """The whole frame."""
+WHOLE_PICTURE = "the whole picture"
+"""That box in words. Verdicts store them."""
 HALVES = (Box(0.0, 0.0, 0.5, 1.0), Box(0.5, 0.0, 0.5, 1.0), Box(0.0, 0.0, 1.0, 0.5), Box(0.0, 0.5, 1.0, 0.5))
 """The left, right, upper and lower half of a frame."""
 
@@ -163,7 +167,7 @@ def place_words(box: Box) -> str:
     ('the middle', 'most of the picture')
     """
     if box.width > 0.95 and box.height > 0.95:
-        return "the whole picture"
+        return WHOLE_PICTURE
     if box.area > 0.6:
         return "most of the picture"
     across = _side(box.left + box.width / 2, ("left", "", "right")) if box.width < 0.9 else ""

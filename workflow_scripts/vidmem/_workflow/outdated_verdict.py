@@ -7,7 +7,12 @@ import json
 from collections import defaultdict
 from contextlib import suppress
 from pathlib import Path
-from typing import Any
+from typing import cast
+
+from .._records.answer import KindVerdict
+from .._records.match import CSV_COLUMNS, Match
+from .._records.values import Kind
+from .._records.verdict import ModelVerdict
 
 OUTDATED = "outdated-"
 """What is put before the name of such a file. It stays in its folder, because the page links to other files from there."""
@@ -49,30 +54,31 @@ def _aside(file: Path) -> Path:
     return file.with_name(OUTDATED + file.name)
 
 
-def _models_in(file: Path) -> dict[str, Any]:
+def _models_in(file: Path) -> dict[str, ModelVerdict]:
     return json.loads(file.read_text(encoding="utf-8"))["models"]
 
 
-def _disagree(table: Path, models: dict[str, Any]) -> bool:
+def _disagree(table: Path, models: dict[str, ModelVerdict]) -> bool:
     """Whether a table of matches has other findings than a verdict, or the JSON beside it has another answer."""
-    rows = defaultdict[tuple[str, str], list[dict[str, str]]](list)
+    rows = defaultdict[tuple[str, Kind], list[dict[str, str]]](list)
     with open(table, encoding="utf-8-sig", newline="") as file:
         for row in csv.DictReader(file):
-            rows[row["model"], row["kind"]].append(row)
-    if any(name not in models or _has_other_findings(own, models[name][kind]) for (name, kind), own in rows.items()):
+            rows[row["model"], cast(Kind, row["kind"])].append(row)
+    if any(name not in models or _has_other_findings(of_kind, models[name][kind]) for (name, kind), of_kind in rows.items()):
         return True
     newer = _models_in(table.with_suffix(".json")) if table.with_suffix(".json").exists() else {}
     return any(model["content"]["answer"] != models[name]["content"].get("answer") for name, model in newer.items())
 
 
-def _has_other_findings(rows: list[dict[str, str]], found: dict[str, Any]) -> bool:
+def _has_other_findings(rows: list[dict[str, str]], by_kind: KindVerdict) -> bool:
     """Compare the rows of one model and kind with that part of its verdict, as far as its release has stated it."""
-    stated = {"verified": found.get("verified", {}).get("n", 0)}
-    if flagged := found.get("per_sample"):
+    stated = {"verified": by_kind["verified"]["n"] if "verified" in by_kind else 0}
+    if flagged := by_kind.get("per_sample"):
         stated |= {"score": flagged["n"], "flagged": round(flagged["rate"] * flagged["n"])}
-    if memorized := found.get("memorized"):
+    if memorized := by_kind.get("memorized"):
         stated["memorized"] = memorized["count"]
-    counts = {column: len({row["generated_id"] for row in rows if row[column] not in ("", "False")}) for column in stated}
-    copies = {(row["generated_id"], row["training_id"]) for row in rows if row["verified"] == "True"}
-    named = {(pair["generated"], pair["training"]) for pair in found["worst"] if pair.get("verified")}
+    sample, source = CSV_COLUMNS["sample"], CSV_COLUMNS["source"]
+    counts = {column: len({row[sample] for row in rows if row[column] not in ("", "False")}) for column in stated}
+    copies = {(row[sample], row[source]) for row in rows if row["verified"] == "True"}
+    named = {(match.sample, match.source) for match in map(Match.from_verdict, by_kind["worst"]) if match.verified}
     return counts != stated or not named <= copies

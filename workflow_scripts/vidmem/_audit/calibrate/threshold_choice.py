@@ -14,7 +14,6 @@ from ..._metrics.registry import metric_names, metric_of
 from .calibration import FLOOR, NEGATIVES
 from .thresholds import PAPER_THRESHOLD
 
-COUNTS_SOURCES = "it counts sources"
 """How the reason begins if a calibration has enough files, but too few sources."""
 _CEILING = 0.95  # resizing and compression alone leave a copy about this GSSCD
 _FEWEST_COPIES = 8
@@ -49,7 +48,7 @@ def choose_thresholds(scores: pd.DataFrame, rate: float) -> dict[str, dict]:
             chosen[metric]["unused"] = why
         if not enough and (n_files := negatives["n_files"].sum()) >= negatives_needed(rate):
             counts = f"{n_files:,} real items have only {n_sources:,} of the {negatives_needed(rate):,} that it needs"
-            chosen[metric]["unused"] = f"{COUNTS_SOURCES}, and {counts}"
+            chosen[metric]["unused"] = f"it counts sources, and {counts}"
         if not enough and (raised := metric_of(metric).raise_threshold):
             chosen[metric] |= raised(values[values > FLOOR])
     return chosen

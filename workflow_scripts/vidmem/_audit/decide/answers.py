@@ -5,18 +5,25 @@ from __future__ import annotations
 import math
 from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import Any
+from typing import Final
 
 from ..._base.statistics import Interval, IntervalRule
 from ..._base.text import on_one_line, percent
+from ..._records.coverage import Unusable
+from ..._records.values import AnswerWord, Side
 from ...errors import VidmemError
 
 # The four answers, as verdict.json spells them.
-REPLAYS = "replays"
-NO_EVIDENCE = "no evidence"
-INCONCLUSIVE = "inconclusive"
-UNDEFINED = "not defined"
-WORDS = {REPLAYS: "memorized", NO_EVIDENCE: NO_EVIDENCE, INCONCLUSIVE: INCONCLUSIVE, UNDEFINED: UNDEFINED}
+REPLAYS: Final = "replays"
+NO_EVIDENCE: Final = "no evidence"
+INCONCLUSIVE: Final = "inconclusive"
+UNDEFINED: Final = "not defined"
+WORDS: dict[AnswerWord, str] = {
+    REPLAYS: "memorized",
+    NO_EVIDENCE: NO_EVIDENCE,
+    INCONCLUSIVE: INCONCLUSIVE,
+    UNDEFINED: UNDEFINED,
+}
 """Answer -> its words in a summary."""
 ANSWERS = tuple(WORDS)
 SIZE_FACTORS = tuple(1.2**step for step in range(1, 40))
@@ -108,7 +115,7 @@ def lacking_parts(
     failed: int,
     prompts: int,
     rule: AnswerRule,
-    unusable: Mapping[str, Any] | None = None,
+    unusable: Mapping[Side, Unusable] | None = None,
     prompted: bool = True,
 ) -> list[str]:
     """What is missing beyond the share that the rule allows, each as a sentence.
@@ -123,16 +130,17 @@ def lacking_parts(
     unusable = unusable or {}
     listed = sum(training.values())
     absent = listed - training.get("ok", 0)
-    found = []
+    lacking = []
     if absent > rule.missing * listed or not listed:
-        found.append(f"{absent} of {listed} training items could not be compared{cause_of(unusable.get('training'))}")
+        lacking.append(f"{absent} of {listed} training items could not be compared{cause_of(unusable.get('training'))}")
     if failed > rule.missing * prompts or not prompts:
-        samples = unusable.get("generated", {"n": failed, "of": prompts})
-        lost = f"{samples['n']} of {samples['of']} samples could not be compared"
+        samples = unusable.get("generated")
+        n_lost, n_samples = (samples["n"], samples["of"]) if samples else (failed, prompts)
+        lost = f"{n_lost} of {n_samples} samples could not be compared"
         if prompted:
             lost = f"{failed} of {prompts} prompts produced no sample"
-        found.append(f"{lost}{cause_of(unusable.get('generated'))}")
-    return found
+        lacking.append(f"{lost}{cause_of(unusable.get('generated'))}")
+    return lacking
 
 
 def enough_clips(
@@ -160,10 +168,10 @@ def enough_clips(
     return None
 
 
-def cause_of(found: Mapping[str, Any] | None) -> str:
+def cause_of(unusable: Unusable | None) -> str:
     """The most common cause, to follow a count; '' for a verdict that names none.
 
     >>> cause_of({"n": 5, "status": "undecodable", "cause": "empty file", "n_cause": 4})
     ' (most often undecodable: empty file)'
     """
-    return f" (most often {found['status']}: {on_one_line(found['cause'])})" if found else ""
+    return f" (most often {unusable['status']}: {on_one_line(unusable['cause'])})" if unusable else ""

@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 from dataclasses import dataclass
 from functools import cached_property
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 import numpy as np
 import pandas as pd
@@ -13,6 +13,7 @@ import scipy
 
 from ..._base.groups import first_names
 from ..._base.statistics import Interval, IntervalRule, wilson_interval
+from ..._records.values import Counted, Kind
 from ..calibrate.margins import MIN_SOURCES_FOR_TAKES
 from ..calibrate.ranks import RankTest
 from ..verify.grades import COPY, HELD_OUT
@@ -21,11 +22,11 @@ from .copy_test import Copies
 from .table import FROM_HELD_OUT, LEAK, RARE_SCENE, counted_rows, scored_rows
 
 # What a rate can count.
-MEMORIZED = "memorized samples"
-COPIES = "copies"
-FLAGGED_SAMPLES = "flagged samples"
-FLAGGED_PROMPTS = "flagged prompts"
-SCENE_MATCHES = "scenes"
+MEMORIZED: Final = "memorized samples"
+COPIES: Final = "copies"
+FLAGGED_SAMPLES: Final = "flagged samples"
+FLAGGED_PROMPTS: Final = "flagged prompts"
+SCENE_MATCHES: Final = "scenes"
 
 VARIANCE_TOLERANCE = 1e-12
 """A variance up to this is a rounding error of zero, and must not be divided by."""
@@ -92,7 +93,7 @@ class Comparison:
         tries: the number of samples of a prompt, if one flagged sample flags the prompt; see Floor.
     """
 
-    counts: str
+    counts: Counted
     rate: Rate
     baseline: Rate | None
     tries: int = 1
@@ -122,7 +123,7 @@ class Comparison:
         return self.rate.interval.high
 
 
-def _flags_of(rows: pd.DataFrame, counts: str) -> pd.Series:
+def _flags_of(rows: pd.DataFrame, counts: Counted) -> pd.Series:
     """Which rows of the findings count towards the rate of MEMORIZED, COPIES, SCENE_MATCHES or FLAGGED_SAMPLES."""
     if counts == MEMORIZED:
         return rows["memorized"]
@@ -161,7 +162,7 @@ class Evidence:
         needs_every_sample: whether a prompt counts only if all its samples are flagged, and not if any is.
     """
 
-    kind: str
+    kind: Kind
     findings: pd.DataFrame
     real_findings: pd.DataFrame
     interval: IntervalRule
@@ -188,7 +189,7 @@ class Evidence:
         """Whether the model was given frames to start from."""
         return bool((self.findings["started_from"] != "").any())
 
-    def compare(self, counts: str, samples: pd.DataFrame, real: pd.DataFrame) -> Comparison | None:
+    def compare(self, counts: Counted, samples: pd.DataFrame, real: pd.DataFrame) -> Comparison | None:
         """A rate among some samples, beside the same rate among some real items; None without a sample."""
         rate = Rate.of(_flags_of(samples, counts), samples["prompt_id"], self.interval)
         if rate is None:

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from ..._base.text import percent_up
+from ..._records.answer import KindVerdict
 
 RECALL_NOT_MEASURED = "recall not measured"
 
@@ -17,7 +17,7 @@ class Recall(NamedTuple):
     n: int = 0
 
     @classmethod
-    def stated_in(cls, verdict: Mapping[str, Any]) -> Recall:
+    def stated_in(cls, verdict: KindVerdict) -> Recall:
         """The recall that the verdict on one kind states."""
         stated = verdict.get("recall")
         return cls(stated["found"], stated["n"]) if stated else cls()

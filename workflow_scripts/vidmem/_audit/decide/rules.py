@@ -10,7 +10,9 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from typing import NamedTuple
 
+from ..._base.reasons import Code, Reason, reworded
 from ..._base.text import percent, some
+from ..._records.values import AnswerWord
 from .answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, AnswerRule, enough_clips
 from .copy_test import Copies
 from .evidence import FLAGGED_PROMPTS, SCENE_MATCHES, Comparison, Evidence, Rate
@@ -63,7 +65,7 @@ class Grounds(NamedTuple):
     """Why a rule applies.
 
     Attributes:
-        reason: in a part of a sentence, with the numbers.
+        reason: in a part of a sentence, with the numbers. It is a Reason where an output must know more than the rule.
         comparison: the rate that the answer rests on.
         bound: the highest memorization rate that could have gone unnoticed, 0 to 1.
         remedy: what would settle an inconclusive answer, in a sentence.
@@ -78,7 +80,7 @@ class Grounds(NamedTuple):
 class Answer(NamedTuple):
     """The word of an answer, the name of the rule that gave it, and its grounds."""
 
-    word: str
+    word: AnswerWord
     rule: str
     grounds: Grounds
 
@@ -327,7 +329,7 @@ def margin_missed(evidence: Evidence, circumstances: Circumstances) -> Grounds |
     grounds = nothing_found(evidence, circumstances)
     if margin is None or grounds.bound is None or grounds.bound < margin:
         return None
-    reason = f"{grounds.reason}, but you asked to rule out {percent(margin)}"
+    reason = reworded(grounds.reason, f"{grounds.reason}, but you asked to rule out {percent(margin)}")
     return grounds._replace(reason=reason, remedy=_data_needed(evidence, margin, circumstances.recall))
 
 
@@ -337,23 +339,24 @@ def nothing_found(evidence: Evidence, circumstances: Circumstances) -> Grounds:
     bound = recall.bound(_upper_limit(evidence))
     if evidence.goes_by_memorized:
         comparison = evidence.rate_of_copies(evidence.samples)
-        found = f"no copy was found in {some(len(evidence.samples), 'sample')}"
+        finding = f"no copy was found in {some(len(evidence.samples), 'sample')}"
         if evidence.n_prompts < len(evidence.samples):
-            found += f" of {some(evidence.n_prompts, 'prompt')}"
+            finding += f" of {some(evidence.n_prompts, 'prompt')}"
     else:
         comparison = evidence.flagged[0]
-        found = _rate_in_words(evidence, comparison)
+        finding = _rate_in_words(evidence, comparison)
         if comparison.rate.count and comparison.baseline:
-            found += f", against {comparison.baseline.count:,} of {some(comparison.baseline.n, 'real item')}"
-            found += ", so that may be chance"
-    assumed = f"; {OWN_PROMPTS}" * (circumstances.has_unknown_prompts and recall.rules_out(bound))
-    reason = f"{found}; {recall.bound_in_words(bound)}{assumed}"
+            finding += f", against {comparison.baseline.count:,} of {some(comparison.baseline.n, 'real item')}"
+            finding += ", so that may be chance"
+    assumes_own_prompts = circumstances.has_unknown_prompts and recall.rules_out(bound)
+    assumed = f"; {OWN_PROMPTS}" * assumes_own_prompts
+    reason = f"{finding}; {recall.bound_in_words(bound)}{assumed}"
     if evidence.samples["memorized"].any():
-        reason = f"{found}; {recall.bound_in_words(bound, 'a rate of copies')}{assumed}. {_too_few_in_words(evidence)}"
-    return Grounds(reason, comparison, bound)
+        reason = f"{finding}; {recall.bound_in_words(bound, 'a rate of copies')}{assumed}. {_too_few_in_words(evidence)}"
+    return Grounds(Reason(Code.OWN_PROMPTS if assumes_own_prompts else Code.OTHER, reason), comparison, bound)
 
 
-RULES: Sequence[tuple[Callable[[Evidence, Circumstances], Grounds | None], str]] = (
+RULES: Sequence[tuple[Callable[[Evidence, Circumstances], Grounds | None], AnswerWord]] = (
     (no_score, UNDEFINED),
     (verified_copies, REPLAYS),
     (motion_of_copies, REPLAYS),

@@ -22,7 +22,7 @@ from ..._metrics.background import GRID, NUMBERS, pooled_fields
 from ..._metrics.registry import KINDS
 from ..._video.stored_frames import writing_frames
 from ..._video_paper.method.flow_measures import FlowFeatures
-from ..extract.clip_features import open_features
+from ..extract.clip_features import ClipFeatures, open_features
 from ..extract.indexing import save_indexed
 from ..search.references import ReferenceShards
 from .extract import Extracted, extract, flow_mark
@@ -91,7 +91,9 @@ def as_queries(found: Extracted, settings: Settings, folder: Path, size: Sequenc
     paths = {group: str(folder / f"0.{ending}") for group, ending in groups.items()}
     save_shard(found, settings, paths, size or ())
     files = {kind: [paths[group] for group in LISTED[kind]] for kind in KINDS}
-    features = {kind: open_features(clips, array, rows) for kind, (clips, array, rows) in files.items()}
+    features: dict[str, ClipFeatures] = {
+        kind: open_features(clips, array, rows) for kind, (clips, array, rows) in files.items()
+    }
     frame_files = [paths["frames"]] if size else []
     frames = Frames([paths["clips"]], frame_files)
     return Queries(features, partial(frames.recordings, folder.name))

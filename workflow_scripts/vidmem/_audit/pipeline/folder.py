@@ -125,7 +125,9 @@ class RunFolder:
     def save_validation(self, corpus: Corpus) -> None:
         """Save the scores of the pairs with a known answer, once the controls are saved. Only the page needs them."""
         assert corpus.comparison is not None
-        lists = {kind: (self._shard_list("corpus", kind), self._shard_list("controls", kind)) for kind in KINDS}
+        lists: dict[str, tuple[str, str]] = {
+            kind: (self._shard_list("corpus", kind), self._shard_list("controls", kind)) for kind in KINDS
+        }
         moving = self._audit.config["controls"]["moving"]
         scores = validation_scores(lists, corpus.comparison, moving, self._settings.seed, self._settings.whole)
         self._save(f"scores/validation-{self._corpus}", scores)

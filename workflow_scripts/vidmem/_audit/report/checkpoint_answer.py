@@ -5,13 +5,14 @@ from __future__ import annotations
 import math
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any
 
 import pandas as pd
 
 from ..._base.machine.system import as_typed
 from ..._base.text import percent, short_name, some
 from ..._listing.trainers.conventions import TENSORBOARD
+from ..._records.checkpoints import SimilarityBaseline
+from ..._records.values import Unit
 from ..decide.answers import INCONCLUSIVE, REPLAYS, UNDEFINED
 from ..decide.checkpoints import Checkpoint, TrainingRun
 from ..decide.evidence import Copies
@@ -46,11 +47,11 @@ class RunAnswer:
     """
 
     training: TrainingRun
-    unit: str
+    unit: Unit
     samples: pd.DataFrame
     content_answer: str
     data_options: Sequence[str]
-    baseline: Mapping[str, Any] | None
+    baseline: SimilarityBaseline | None
     motion_answer: str = UNDEFINED
     weights: Mapping[int, str] = field(default_factory=dict)
     doubtful_weights: Collection[int] = ()

@@ -2,20 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
+from collections.abc import Iterator, Sequence
+from typing import Literal
 
 from ..._base.text import on_one_line
+from ..._records.checkpoints import CheckpointRow, RunVerdict
+from ..._records.verdict import ModelVerdict
 from .checkpoint_answer import NOT_MEASURED
 from .phrases import wrapped
 
 MAX_LETTERS = 2000
 """Longest sentence or path that is printed whole."""
-Keys = Mapping[str, Any]
-"""A part of a verdict; see verdict.schema.yaml."""
+_Counted = Literal["copies", "memorized", "flagged", "copied_motion"]
 
 
-def _runs(models: Sequence[Keys]) -> Iterator[tuple[Keys, Keys, str]]:
+def _runs(models: Sequence[ModelVerdict]) -> Iterator[tuple[ModelVerdict, RunVerdict, str]]:
     """Yield the model of each training run, the run, and what tells it from the others; '' for the only one."""
     for model in models:
         for run in model.get("training_runs", ()):
@@ -25,7 +26,7 @@ def _runs(models: Sequence[Keys]) -> Iterator[tuple[Keys, Keys, str]]:
             yield model, run, on_one_line(", ".join(whose))
 
 
-def run_answer_lines(models: Sequence[Keys]) -> list[str]:
+def run_answer_lines(models: Sequence[ModelVerdict]) -> list[str]:
     """The answer on each training run. Paths are never wrapped, so that they can be copied."""
     lines = []
     for _, run, whose in _runs(models):
@@ -36,7 +37,7 @@ def run_answer_lines(models: Sequence[Keys]) -> list[str]:
     return [*lines, *wrapped(NOT_MEASURED)] if lines else []
 
 
-def checkpoint_paragraphs(models: Sequence[Keys]) -> list[list[str]]:
+def checkpoint_paragraphs(models: Sequence[ModelVerdict]) -> list[list[str]]:
     """The table and the notes of each training run."""
     paragraphs = []
     for model, run, whose in _runs(models):
@@ -47,28 +48,30 @@ def checkpoint_paragraphs(models: Sequence[Keys]) -> list[list[str]]:
     return paragraphs
 
 
-def rows_of_run(model: Mapping[str, Any], run: Mapping[str, Any]) -> list[Mapping[str, Any]]:
+def rows_of_run(model: ModelVerdict, run: RunVerdict) -> list[CheckpointRow]:
     """The rows of a model's key `checkpoints` that belong to one of its `training_runs`."""
     return [row for row in model["checkpoints"] if (row["run"], row["unit"]) == (run["run"], run["unit"])]
 
 
-def _weights_lines(run: Keys) -> list[str]:
+def _weights_lines(run: RunVerdict) -> list[str]:
     if not run["weights"]:
         return []
     caveat = " (the last, which need not be the best)" if run.get("ruled_out_from") is None else ""
     return [f"Weights of {run['unit']} {run['chosen']}{caveat}: {on_one_line(run['weights'], MAX_LETTERS)}"]
 
 
-def _table_lines(run: Keys, rows: Sequence[Keys]) -> list[str]:
-    names = {"copies": "copies", "memorized": "memorized", "flagged": "flagged", "copied_motion": "motion"}
+def _table_lines(run: RunVerdict, rows: Sequence[CheckpointRow]) -> list[str]:
+    names: dict[_Counted, str] = {"copies": "copies", "memorized": "memorized", "flagged": "flagged", "copied_motion": "motion"}
     counts = {key: name for key, name in names.items() if any(row.get(key) is not None for row in rows)}
     heads = [f"{run['unit']:>6}", "samples", *counts.values(), "similarity", "highest"]
     gap = " " if "copied_motion" in counts else "  "
     lines = [gap.join(heads)]
     for row in rows:
         samples = row["samples"] if row["compared"] == row["samples"] else f"{row['compared']} of {row['samples']}"
-        similarities = [f"{row[key]:.2f}" if row["compared"] else None for key in ("mean_similarity", "max_similarity")]
-        values = [row[run["unit"]], samples, *map(row.get, counts), *similarities]
+        similarities = [
+            f"{score:.2f}" if row["compared"] else None for score in (row["mean_similarity"], row["max_similarity"])
+        ]
+        values = [row[run["unit"]], samples, *(row.get(key) for key in counts), *similarities]
         cells = [f"{'-' if value is None else value:>{len(head)}}" for value, head in zip(values, heads, strict=True)]
         marks = {
             "ruled out": row.get("ruled_out"),
@@ -83,8 +86,8 @@ def _table_lines(run: Keys, rows: Sequence[Keys]) -> list[str]:
     return lines
 
 
-def _note_lines(run: Mapping[str, Any]) -> list[str]:
-    notes = [note for note in run["notes"] if note != NOT_MEASURED]
+def _note_lines(run: RunVerdict) -> list[str]:
+    notes = run["notes"][1:]  # the first stands beside the answers
     lines = [line for note in notes for line in wrapped(on_one_line(note, MAX_LETTERS), "  * ", "    ")]
     if run["command"]:
         lines.append(f"      {on_one_line(run['command'], MAX_LETTERS)}")

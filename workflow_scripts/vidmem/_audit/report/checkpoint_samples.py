@@ -15,6 +15,7 @@ from ..._listing.trainers.conventions import SIMPLE_TUNER, TENSORBOARD
 from ..._listing.trainers.name_parts import split_tile
 from ..._listing.trainers.sample_names import SampleName, names_setting, read_sample_names
 from ..._listing.trainers.saved_inputs import FREELY_NAMED
+from ..._records.values import Unit
 from ..decide.base_model import with_excuses
 from ..decide.results import Results
 from ..decide.table import counted_rows, scored_rows
@@ -112,7 +113,7 @@ def _may_be_saved_input(table: pd.DataFrame) -> pd.Series:
     return (is_tile & (table["trainer"] != SIMPLE_TUNER)) | (looks_real & table["trainer"].isin(FREELY_NAMED))
 
 
-def samples_by_run(samples: pd.DataFrame) -> Iterator[tuple[str, str, pd.DataFrame]]:
+def samples_by_run(samples: pd.DataFrame) -> Iterator[tuple[str, Unit, pd.DataFrame]]:
     """Yield the name, the unit and the samples of each run. A run that counts partly in steps, partly in epochs gives two."""
     for name, of_run in samples.groupby("run"):
         has_step = of_run["step"].notna()

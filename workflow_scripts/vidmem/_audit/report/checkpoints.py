@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import asdict
+from dataclasses import replace
 from typing import Any
 
 import numpy as np
@@ -14,7 +14,10 @@ import pandas as pd
 from ..._datasets.items.item import readable
 from ..._listing.trainers.checkpoint_files import Checkpoint
 from ..._metrics.registry import KINDS
+from ..._records.checkpoints import CheckpointRow, RunVerdict, SimilarityBaseline
+from ..._records.verdict import ModelVerdict, Verdict
 from ..decide.answers import REPLAYS
+from ..decide.checkpoints import Checkpoint as JudgedCheckpoint
 from ..decide.checkpoints import TrainingRun, judge_checkpoints, real_similarities
 from ..decide.recall import Recall
 from ..decide.results import Results
@@ -23,8 +26,9 @@ from ..pipeline.decide import findings_of, matched_clips
 from ..verify.grades import HELD_OUT
 from .checkpoint_answer import RunAnswer
 from .checkpoint_samples import TrainerSamples, checkpoint_samples, samples_by_run
+from .closest_pairs import parts_with_matches, strongest_of
 from .match_rows import training_file
-from .notes import SAMPLE_LISTS
+from .verdict_keys import rounded
 
 COLUMNS = {
     "model": "str",
@@ -52,10 +56,10 @@ BASELINE_QUANTILES = (0.05, 0.95)
 """The ends of the range that is shown for real items. A single near-duplicate in a large set does not stretch it."""
 
 
-def checkpoints_table(verdict: Mapping[str, Any]) -> pd.DataFrame:
+def checkpoints_table(verdict: Verdict) -> pd.DataFrame:
     """A row for each checkpoint of a verdict, with COLUMNS. It is empty if no step was recognized."""
     rows = [
-        row | {"model": name, "weights": row["weights"] or ""}
+        {**row, "model": name, "weights": row["weights"] or ""}
         for name, model in verdict["models"].items()
         for row in model.get("checkpoints", ())
     ]
@@ -63,28 +67,25 @@ def checkpoints_table(verdict: Mapping[str, Any]) -> pd.DataFrame:
     return pd.DataFrame(rows, columns=list(types)).astype(types)
 
 
-def add_checkpoints(verdict: dict[str, Any], run: Results, model: str) -> None:
+def add_checkpoints(verdict: ModelVerdict, run: Results, model: str) -> None:
     """Give the verdict on a model `checkpoints` and `training_runs`, and its matches `checkpoint`, if names state steps."""
     settings = run.settings["models"][model]
     samples = checkpoint_samples(run, model, settings["path"]) if settings["kind"] == "files" else None
     if not samples:
         return
-    verdict |= {"checkpoints": [], "training_runs": []}
-    answers = list(_answers(samples, run, model, verdict))
+    verdict["checkpoints"] = []
+    verdict["training_runs"] = []
     labels = dict.fromkeys(samples.abandoned["sample"], "before a rollback")
-    for name, answer in answers:
-        verdict["checkpoints"] += [{"run": name} | row for row in _rows(answer)]
-        verdict["training_runs"].append({"run": name, "trainer": answer.samples["trainer"].iloc[0]} | _answer_keys(answer))
+    for name, answer in list(_answers(samples, run, model, verdict)):
+        verdict["checkpoints"] += _rows(name, answer)
+        verdict["training_runs"].append(_run_verdict(name, answer))
         for sample, number in zip(answer.samples["sample"], answer.samples[answer.unit], strict=True):
             labels[sample] = f"{answer.unit} {number}"
-    memorized = verdict["content"].get("memorized", {})
-    for part in filter(None, [*map(verdict.get, KINDS), *map(memorized.get, SAMPLE_LISTS)]):
-        for match in part["worst"]:
-            if label := labels.get(match["generated"]):
-                match["checkpoint"] = label
+    for part in parts_with_matches(verdict, KINDS):
+        part["worst"] = [replace(match, checkpoint=labels.get(match.sample, "")).to_verdict() for match in strongest_of(part)]
 
 
-def _answers(samples: TrainerSamples, run: Results, model: str, pooled: Mapping[str, Any]) -> Iterator[tuple[str, RunAnswer]]:
+def _answers(samples: TrainerSamples, run: Results, model: str, pooled: ModelVerdict) -> Iterator[tuple[str, RunAnswer]]:
     """Yield the name of each training run, and the answer on it. `pooled` is the verdict on all samples together."""
     settings = run.settings["models"][model]
     findings = counted_rows(findings_of(run, f"generated-{model}"), "content")
@@ -122,7 +123,7 @@ def _answers(samples: TrainerSamples, run: Results, model: str, pooled: Mapping[
         yield name, answer
 
 
-def _baseline(run: Results, corpus: str) -> tuple[np.ndarray, dict[str, Any] | None]:
+def _baseline(run: Results, corpus: str) -> tuple[np.ndarray, SimilarityBaseline | None]:
     """The similarities of the real items of a corpus, and the key `baseline` that sums them up."""
     findings = findings_of(run, f"corpus-{corpus}")
     rows = scored_rows(findings, "content").dropna(subset="memorized_from")  # a pair of duplicates has none
@@ -131,8 +132,7 @@ def _baseline(run: Results, corpus: str) -> tuple[np.ndarray, dict[str, Any] | N
         return real, None
     low, high = np.quantile(real, BASELINE_QUANTILES)
     label = "held-out items" if (rows["role"] == HELD_OUT).any() else "training items among each other"
-    numbers = {"mean": real.mean(), "low": low, "high": high}
-    return real, {"n": len(real), "label": label} | {key: round(float(value), 6) for key, value in numbers.items()}
+    return real, {"n": len(real), "label": label, "mean": rounded(real.mean()), "low": rounded(low), "high": rounded(high)}
 
 
 def _by_number(checkpoints: Iterable[Checkpoint], run: str, unit: str) -> dict[int, Checkpoint]:
@@ -158,31 +158,48 @@ def data_options_of(run: Results, model: Mapping[str, Any]) -> list[str]:
     return options
 
 
-def _rows(answer: RunAnswer) -> Iterator[dict[str, Any]]:
-    chosen = answer.training.chosen
+def _rows(run: str, answer: RunAnswer) -> Iterator[CheckpointRow]:
     for checkpoint in answer.training.checkpoints:
-        yield asdict(checkpoint) | {
+        yield {
+            "run": run,
             "unit": answer.unit,
             "label": answer.label(checkpoint),
+            "step": checkpoint.step,
+            "epoch": checkpoint.epoch,
+            "samples": checkpoint.samples,
+            "compared": checkpoint.compared,
+            "copies": checkpoint.copies,
+            "new_copies": checkpoint.new_copies,
+            "memorized": checkpoint.memorized,
+            "new_memorized": checkpoint.new_memorized,
+            "flagged": checkpoint.flagged,
+            "copied_motion": checkpoint.copied_motion,
+            "mean_similarity": checkpoint.mean_similarity,
+            "max_similarity": checkpoint.max_similarity,
+            "p_value": checkpoint.p_value,
+            "is_base_model": checkpoint.is_base_model,
             "closer": checkpoint in answer.training.closer,
-            "chosen": checkpoint is chosen,
+            "chosen": checkpoint is answer.training.chosen,
             "ruled_out": checkpoint in answer.training.ruled_out,
             "weights": answer.weights_of(checkpoint),
         }
 
 
-def _answer_keys(answer: RunAnswer) -> dict[str, Any]:
+def _run_verdict(run: str, answer: RunAnswer) -> RunVerdict:
     training = answer.training
-    named = {
-        "chosen": training.chosen,
-        "ruled_out_from": training.first_rejected,
-        "first_copy": training.first_copy,
-        "last_without_copy": training.last_before(training.first_copy),
-        "closer_from": next(iter(training.closer), None),
-    }
+
+    def number(checkpoint: JudgedCheckpoint | None) -> int | None:
+        return answer.number(checkpoint) if checkpoint else None
+
     return {
+        "run": run,
+        "trainer": answer.samples["trainer"].iloc[0],
         "unit": answer.unit,
-        **{key: answer.number(checkpoint) if checkpoint else None for key, checkpoint in named.items()},
+        "chosen": number(training.chosen),
+        "ruled_out_from": number(training.first_rejected),
+        "first_copy": number(training.first_copy),
+        "last_without_copy": number(training.last_before(training.first_copy)),
+        "closer_from": number(next(iter(training.closer), None)),
         "weights": answer.weights_of(training.chosen) if training.chosen else None,
         "excused": list(answer.excused),
         "abandoned": {"samples": answer.n_abandoned, "copies": answer.n_abandoned_copies},

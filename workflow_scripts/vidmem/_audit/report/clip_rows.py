@@ -71,7 +71,7 @@ def _parts_of(run: Results, corpus: str, scratch: IO[bytes] | None = None) -> It
     made = pd.concat([run.clips(f"generated-{name}").assign(model=name) for name in models])
     findings = stacked([findings_of(run, f"generated-{name}").assign(model=name) for name in models])
     metrics, limits = {kind: run.settings[kind]["metric"] for kind in run.kinds}, run.thresholds(corpus)
-    pairs = {kind: _pairs_of_sources(findings, kind) for kind in KINDS}
+    pairs: dict[str, pd.DataFrame] = {kind: _pairs_of_sources(findings, kind) for kind in KINDS}
     counts = {}
     if run.files("verified/*"):  # programs for releases declare none
         for name in ("verified", "memorized"):

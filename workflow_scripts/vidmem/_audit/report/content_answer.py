@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from functools import cached_property, partial
-from typing import Any
+from typing import Any, cast
 
 import pandas as pd
 
 from ..._config.coverage import is_whole
+from ..._records.verdict import ModelVerdict
 from ..calibrate.margins import same_recordings, with_takes_marked
 from ..calibrate.negatives import content_negatives
 from ..calibrate.threshold_choice import choose_thresholds
@@ -69,5 +70,6 @@ def content_answer(run: ContentResults) -> tuple[list[str], pd.DataFrame, dict[s
     """The answer on content in lines for a terminal, the content rows of matches_table, and what content.json holds."""
     models = models_of(run)
     verdicts = {name: {"content": model["content"]} for name, model in models.items()}
+    outcome = outcome_of(cast(dict[str, ModelVerdict], verdicts))  # it reads only the kinds that a verdict has
     lines, details = (summary_of_audit([*models.values()], ["content"], verbose) for verbose in (False, True))
-    return lines, matches_table(run, ["content"]), {"outcome": outcome_of(verdicts), "details": details, "models": verdicts}
+    return lines, matches_table(run, ["content"]), {"outcome": outcome, "details": details, "models": verdicts}

@@ -18,6 +18,7 @@ from ..._config.coverage import is_whole
 from ..._datasets.listing_calls import find_items
 from ..._datasets.reading import wanted_of
 from ..._datasets.recording import Recording
+from ..._records.verdict import CorpusIdentity
 
 SEPARATOR = "\x1e"
 LISTED = ("set", "clip_id", "caption", "split", "copies", "count")
@@ -60,8 +61,8 @@ class CorpusDigests:
             candidates = stacked([rows, self._chosen.get(name, rows[:0])])
             self._chosen[name] = rows_with(candidates, set(choose_negatives(candidates["clip_id"].tolist(), HASHED_ITEMS, 0)))
 
-    def identity(self, config: Mapping[str, Any]) -> dict[str, Any]:
-        """The key `provenance.corpus`; see verdict.schema.yaml."""
+    def identity(self, config: Mapping[str, Any]) -> CorpusIdentity:
+        """The key `provenance.corpus`."""
         files: list[str | None] = []
         for name, chosen in sorted(self._chosen.items()):
             if is_whole(config):

@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from ..._compat.formats import current_verdict
+from ..._records.verdict import Verdict
 
 
-def nothing_compared(verdict: dict, prompted: Collection[str] = ()) -> str:
+def nothing_compared(verdict: Verdict, prompted: Collection[str] = ()) -> str:
     """Why an audit compared nothing at all; '' if some model was compared. `prompted` are the models that generate here."""
     why = []
     verdict = current_verdict(verdict)

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import pandas as pd
 
+from ..._records.answer import SomeOf
 from ..decide.table import counted_rows
 
 MIN_FRACTION = 1 / 3
 """Fraction of the flagged samples from which it is told. Any match may be best at the first frame by chance."""
 
 
-def first_frame_key(findings: pd.DataFrame, samples: pd.DataFrame, training: pd.DataFrame) -> dict[str, dict[str, int]]:
+def first_frame_matches(findings: pd.DataFrame, samples: pd.DataFrame, training: pd.DataFrame) -> SomeOf | None:
     """The key `first_frame_matches` of a model's verdict, from its findings and two clip tables; {} if there are few."""
     rows = counted_rows(findings, "content")
     rows = rows[rows["flagged"] & (rows["started_from"] == "")]
@@ -19,8 +20,8 @@ def first_frame_key(findings: pd.DataFrame, samples: pd.DataFrame, training: pd.
     stays_at_start = (rows["source_frame"] == 0) & ((rows["sample_frame"] > 0) | (rows["frames"] == 0))
     count = int((are_videos & stays_at_start).sum())
     if not count or count < MIN_FRACTION * len(rows):
-        return {}
-    return {"first_frame_matches": {"n": count, "of": len(rows)}}
+        return None
+    return {"n": count, "of": len(rows)}
 
 
 def _videos(clips: pd.DataFrame) -> pd.Series:

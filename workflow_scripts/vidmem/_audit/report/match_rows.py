@@ -1,31 +1,33 @@
-"""Where each sample matches the training data: the rows of tables/matches.csv."""
+"""The matches of a run, made from its table of findings, and tables/matches.csv, which lists them."""
 
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import fields
+from typing import Any, get_type_hints
 
 import numpy as np
 import pandas as pd
 
+from ..._base.reasons import Code, Reason, joined, reason_cells
 from ..._datasets.items.roles import REGULARIZATION
 from ..._datasets.sample_provenance import file_of
 from ..._metrics.registry import KINDS
+from ..._records.match import CSV_COLUMNS, Match
 from ..decide.results import Results
 from ..decide.table import RARE_SCENE, is_contested
 from ..pipeline.decide import findings_of, matched_clips
 from ..verify.grades import DECIDED, TEMPLATE, template_words
 
-COLUMNS = [
-    "model", "kind", "generated_file", "generated_s", "training_file", "training_s", "duration_s", "score", "flagged",
-    "threshold", "speed", "view", "generated_id", "training_id", "reason", "verified", "grade", "finding",
-    "tested", "memorized", "training_source", "versions", "more_versions",
-]  # fmt: skip
-NUMBERS = ("generated_s", "training_s", "duration_s", "score", "threshold", "speed", "versions")
-FLAGS = ("flagged", "verified", "tested", "memorized", "more_versions")
-TEXTS = tuple(name for name in COLUMNS if name not in (*NUMBERS, *FLAGS))
+COLUMNS = list(CSV_COLUMNS.values())
+_TYPES = {CSV_COLUMNS[name]: kind for name, kind in get_type_hints(Match).items() if name in CSV_COLUMNS}
+TEXTS = tuple(column for column, kind in _TYPES.items() if kind is str)
+FLAGS = tuple(column for column, kind in _TYPES.items() if kind in (bool, bool | None))
+NUMBERS = tuple(column for column in COLUMNS if column not in (*TEXTS, *FLAGS))
+"""The columns of tables/matches.csv by their type. A number is a float, because it may be missing."""
 CONTESTED = "for review: its pixels agree, but a rival in the training data is nearly as close"
+Row = Mapping[str, Any]
 
 
 def training_file(provenance: str) -> tuple[str, float]:
@@ -39,78 +41,95 @@ def training_file(provenance: str) -> tuple[str, float]:
 
 
 def matches_table(run: Results, kinds: Sequence[str] = KINDS) -> pd.DataFrame:
-    """A row for the best match of each sample and kind, and for each flagged match of another part of that sample.
-
-    A sample without a match has a row that says why. Files are untrusted; a clip without a file is named by its id.
-    """
-    rows = [row for model in run.models for row in _rows(run, model, kinds)]
-    table = pd.DataFrame(rows, columns=COLUMNS).astype(dict.fromkeys(NUMBERS, float) | dict.fromkeys(FLAGS, bool))
-    texts = ["training_file", "training_source"]
-    table[texts] = table[texts].where(table[texts].notna(), "")  # fillna refuses text for a column without any value
-    order = ["model", "kind", "generated_file", "generated_id", "flagged", "score"]
+    """The table tables/matches.csv of a run: the listed_matches of all its models, sorted by model, kind and sample."""
+    table = table_of(match for model in run.models for match in listed_matches(run, model, kinds))
+    order = [CSV_COLUMNS[name] for name in ("model", "kind", "sample_file", "sample", "flagged", "score")]
     return table.sort_values(order, ascending=[True] * 4 + [False] * 2, kind="stable", ignore_index=True)
 
 
-def names_part(run: Results, name: str, model: Mapping[str, Any]) -> dict[str, Any]:
-    """The key `names`: the file or the prompt behind each id that a gate may name; {} if there is none."""
-    made, training = run.clips(f"generated-{name}"), matched_clips(run, model["corpus"])
-    made = made[made["prompt_id"].isin({one for own in model["replayed"].values() for one in own})]
-    copied = {one for group in model["content"].get("verified", {}).get("training", ()) for one in group}
-    names = {one.prompt_id: one.caption * model["prompted"] or file_of(one.provenance) for one in made[::-1].itertuples()}
-    names |= {one.clip_id: training_file(one.provenance)[0] for one in training[training["clip_id"].isin(copied)].itertuples()}
-    exposed = model["content"].get("memorized", {}).get("sources", ())
-    names = {source["training"][0]: source["name"] for source in exposed} | names
-    return {"names": known} if (known := {key: text for key, text in names.items() if text}) else {}
+def table_of(matches: Iterable[Match]) -> pd.DataFrame:
+    """Some matches with the columns of tables/matches.csv."""
+    table = pd.DataFrame([match.to_row() for match in matches], columns=COLUMNS)
+    return table.astype(dict.fromkeys(NUMBERS, float) | dict.fromkeys(FLAGS, bool))
 
 
-def _rows(run: Results, model: str, kinds: Sequence[str]) -> Iterator[dict[str, Any]]:
+def listed_matches(run: Results, model: str, kinds: Sequence[str] = KINDS) -> Iterator[Match]:
+    """Yield the best match of each sample of a model by each kind, and each flagged match of another part of that sample.
+
+    A sample without a match gets one without a source, whose reason says why.
+    """
     findings = findings_of(run, f"generated-{model}")
     findings = findings[findings["listed"] & findings["kind"].isin(kinds)]
-    findings = findings.assign(contested=is_contested(findings))
+    return matches_in(findings, run.clips(f"generated-{model}"), matched_clips(run, run.models[model]["corpus"]), model)
+
+
+def matches_in(findings: pd.DataFrame, samples: pd.DataFrame, training: pd.DataFrame, model: str = "") -> Iterator[Match]:
+    """Yield the match of each row of a table of findings.
+
+    Args:
+        samples, training: clip tables that have the samples and the training items which these rows name.
+    """
+    findings = findings.assign(contested=is_contested(findings), model=model)
     columns = findings.columns.tolist()
-    samples = _by_id(run.clips(f"generated-{model}"), findings["sample"])
-    sources = _by_id(matched_clips(run, run.models[model]["corpus"]), findings["source"])
-    for values in findings.itertuples(index=False, name=None):  # to_dict would hold all rows at once
-        pair = dict(zip(columns, values))
-        sample = samples[pair["sample"]]
-        row = {name: pair[name] for name in ("kind", "score", "threshold", "view", "grade", "finding", *FLAGS)}
-        row["model"] = model
-        row["versions"] = pair["n_versions"] or np.nan
-        row["generated_id"] = pair["sample"]
-        row["generated_file"] = file_of(sample["provenance"]) or pair["sample"]
-        row["training_id"] = pair["source"]
-        row["reason"] = _reason(pair)
-        if source := sources.get(pair["source"]):
-            row["training_file"] = training_file(source["provenance"])[0] or pair["source"]
-            row["training_source"] = pair["training_source"] or row["training_file"]
-            row |= seconds_of_match(pair, sample, source)
-        yield row
+    same_named = [declared.name for declared in fields(Match) if declared.name in columns]
+    sample_rows = _by_id(samples, findings["sample"])
+    source_rows = _by_id(training, findings["source"])
+    for cells in findings.itertuples(index=False, name=None):  # to_dict would hold all rows at once
+        pair = dict(zip(columns, cells))
+        sample, source = sample_rows[pair["sample"]], source_rows.get(pair["source"])
+        yield Match(**{name: pair[name] for name in same_named} | _computed_fields(pair, sample, source))
 
 
 def _by_id(clips: pd.DataFrame, wanted: pd.Series) -> dict[str, dict[str, Any]]:
-    return clips[clips["clip_id"].isin(wanted)].set_index("clip_id")[["provenance", "fps"]].to_dict("index")
+    rows = clips[clips["clip_id"].isin(wanted)].set_index("clip_id")
+    return rows[["provenance", "fps", "caption", "copies"]].to_dict("index")
 
 
-def _reason(pair: Mapping[str, Any]) -> str:
+def _computed_fields(pair: Row, sample: Row, source: Row | None) -> dict[str, Any]:
+    """The fields of a match that the table of findings does not have as they are. The others are rows of clip tables."""
+    reason = reason_cells(_reason(pair))
+    computed = {
+        "sample_file": file_of(sample["provenance"]),
+        "prompt": sample["caption"],
+        "versions": pair["n_versions"],
+        "template": pair["template"] if pair["grade"] == TEMPLATE else 0,
+        "rare_scene": pair["scene_is"] == RARE_SCENE,
+        "reason": reason["reason"],
+        "reason_code": reason["reason_code"],
+        "speed": None,
+    }
+    if source is None:
+        return computed | {"training_source": ""}
+    file = training_file(source["provenance"])[0]
+    computed |= {
+        "source_file": file,
+        "training_source": pair["training_source"] or file or pair["source"],
+        "caption": source["caption"],
+        "copies": int(source["copies"]),
+    }
+    return computed | _seconds(pair, sample, source) if pair["listed"] else computed
+
+
+def _reason(pair: Row) -> str:
     if pair["decision"]:
-        return DECIDED + pair["decision"]
+        return Reason(Code.DECIDED, DECIDED + pair["decision"])
     if pair["dismissed"]:
-        return "dismissed by a person"
+        return Reason(Code.DISMISSED, "dismissed by a person")
     if pair["grade"] == TEMPLATE:
-        return template_words(pair["template"])
+        return Reason(Code.TEMPLATE, template_words(pair["template"]))
     if pair["is_regularization"]:
-        return pair["note"] or REGULARIZATION
+        return Reason(Code.REGULARIZATION, pair["note"] or REGULARIZATION)
     if pair["verified"] and not pair["score"]:
-        return pair["note"] or "a plain image has no score"
+        return Reason(Code.OTHER, pair["note"] or "a plain image has no score")
     if pair["contested"]:
-        return "; ".join(filter(None, (CONTESTED, pair["note"])))
+        return joined(Reason(Code.CONTESTED, CONTESTED), pair["note"])
     if pair["scene_is"] == RARE_SCENE:
-        return pair["note"] or "a scene that few training files have"
-    return pair["note"]
+        return Reason(Code.RARE_SCENE, pair["note"] or "a scene that few training files have")
+    return joined(pair["note"])
 
 
-def seconds_of_match(pair: Mapping[str, Any], sample: Mapping[str, Any], source: Mapping[str, Any]) -> dict[str, float]:
-    """Where a row of the table of findings lies in both files. `sample` and `source` are their rows of the clip tables."""
+def _seconds(pair: Row, sample: Row, source: Row) -> dict[str, float]:
+    """The fields of a match that say where it lies in both files."""
     speed = pair["speed"]
     sample_s = _time(pair["sample_start"], sample["fps"])
     source_s = _time(pair["source_start"] + (speed < 0), source["fps"])  # a backward copy begins at a frame's end
@@ -123,7 +142,7 @@ def seconds_of_match(pair: Mapping[str, Any], sample: Mapping[str, Any], source:
         duration_s = min(duration_s, _length_s(source) / -speed)
     source_s = min(max(source_s, -duration_s * speed), _length_s(source))
     start_s = training_file(source["provenance"])[1]
-    return {"generated_s": sample_s, "training_s": start_s + source_s, "duration_s": duration_s, "speed": speed}
+    return {"sample_s": sample_s, "source_s": start_s + source_s, "duration_s": duration_s, "speed": speed}
 
 
 def _length_s(clip: Mapping[str, Any]) -> float:

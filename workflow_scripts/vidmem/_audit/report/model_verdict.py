@@ -11,28 +11,35 @@ import numpy as np
 import pandas as pd
 
 from ..._base.clip_table import is_usable
+from ..._base.reasons import Code, reason_cells
 from ..._base.statistics import Interval, IntervalRule
 from ..._config.audit import CALIBRATED, is_prompted
-from ..._config.coverage import has_only_pairs
 from ..._metrics.registry import KINDS, REGIONS, metric_of
+from ..._records.answer import CalibratedAnswer, Definition, Difference, Dismissed, KindVerdict, ScoreBaseline, ScoreRate
+from ..._records.coverage import Coverage, Unusable
+from ..._records.match import Match
+from ..._records.values import Kind, Side
+from ..._records.verdict import ModelFiles, ModelVerdict
 from ..calibrate.thresholds import Threshold
 from ..decide.answers import REPLAYS, UNDEFINED, AnswerRule, Floor, lacking_parts
 from ..decide.evidence import Evidence, Rate
 from ..decide.prompts import has_unknown_prompts
 from ..decide.recall import NO_SELF_TEST, Recall
-from ..decide.rules import Answer, Circumstances, above_benchmark, answer
+from ..decide.rules import Answer, Circumstances, Grounds, above_benchmark, answer
 from ..decide.table import at_threshold
 from ..search.scores import VerdictRule, prompt_verdicts
 from ..sources.table import Sources
 from ..verify.candidates import MIN_TESTED_SCORE
 from . import verdict_keys as keys
+from .answer_words import motion_recall_text, stored_reason, stored_text
 from .calibrated_thresholds import Calibrated, copies_found
 from .clip_counts import count_unusable
 from .corpus_counts import CorpusCounts
 from .digests import digest_of_clips, samples_identity
-from .first_frame_matches import first_frame_key
-from .phrases import ONLY_PAIRS, lost_seconds, searched_share, unread, unread_files, unsplit_files
+from .first_frame_matches import first_frame_matches
+from .phrases import SIDES, lost_seconds, unread_files, unsplit_files
 from .rate_tables import HELD_OUT
+from .region_places import with_region
 
 NO_REGIONS = "the model is conditioned on frames, whose regions always match"
 
@@ -50,7 +57,7 @@ class ModelResults:
         scores: the model's table of scores.
         shares: Table 2, which has the rates by score.
         regions: its matching regions; None where regions are not looked up.
-        coverage: that key of its verdict; {} if it is not known.
+        coverage: that key of its verdict; None if it is not known.
         doubt: why its samples may be broken; '' for no doubt.
         in_force: metric -> its threshold in force; {} if only the scores state it.
         calibrated: metric -> a calibrated threshold beside a stated one.
@@ -70,7 +77,7 @@ class ModelResults:
     scores: pd.DataFrame
     shares: pd.DataFrame
     regions: pd.DataFrame | None = None
-    coverage: Mapping[str, Any] = field(default_factory=dict)
+    coverage: Coverage | None = None
     doubt: str = ""
     in_force: Mapping[str, Threshold] = field(default_factory=dict)
     calibrated: Mapping[str, Calibrated] = field(default_factory=dict)
@@ -94,47 +101,68 @@ class ModelResults:
         return self.training.set_index("clip_id")
 
     @cached_property
-    def unusable(self) -> dict[str, dict]:
+    def unusable(self) -> dict[Side, Unusable]:
         """Items that could not be used, for each side that has any; see count_unusable."""
         sides = self.counts.unusable | {"generated": count_unusable(self.clips)}
-        return {side: found for side, found in sides.items() if found}
+        return {side: items for side, items in sides.items() if items}
 
 
-def model_verdict(results: ModelResults, files: Mapping[str, Any] | None) -> dict[str, Any]:
+def model_verdict(results: ModelResults, files: ModelFiles | None) -> ModelVerdict:
     """The verdict on a model. `files` has the path, the commit and the hashes of a model that generated its samples here."""
     settings, counts = results.config["models"][results.name], results.counts.training
-    kinds = [*KINDS, *([] if results.regions is None else [REGIONS])]
+    kinds = [*KINDS] if results.regions is None else [*KINDS, REGIONS]
     row = rows_of_table2(results.name, results.shares)[0]
     flagged = {kind: _flagged_by_score(kind, results, results.scores) for kind in kinds}
-    answers = {"content": _kind_verdict("content", results)}
-    answers |= {kind: _kind_verdict(kind, results, answers["content"]["answer"] == REPLAYS) for kind in kinds[1:]}
-    optional = {"unusable": results.unusable, "doubt": results.doubt, "coverage": dict(results.coverage)}
-    return {
+    content = _kind_verdict("content", results)
+    is_content_memorized = content["answer"] == REPLAYS
+    verdict: ModelVerdict = {
         "label": settings.get("label", results.name),
         "corpus": settings["corpus"],
         "prompted": is_prompted(settings),
         "prompts": sorted(set(results.clips["prompt_id"])),
         "replayed": {kind: sorted(scores) for kind, scores in flagged.items()},
         "replayed_scores": flagged,
-        **{name: int(row[name]) for name in ("n_prompts", "n_ok", "n_failed")},
+        "n_prompts": int(row["n_prompts"]),
+        "n_ok": int(row["n_ok"]),
+        "n_failed": int(row["n_failed"]),
         "training": {
             "n_clips": sum(counts.values()),
             "n_compared": counts.get("ok", 0),
             "absent": {status: count for status, count in counts.items() if status != "ok"},
         },
-        **answers,
-        **{key: value for key, value in optional.items() if value},
-        **keys.sources_key(results.sources),
-        **keys.without_input_key(results.findings),
-        **keys.leaks_key(results.real_findings),
-        **(first_frame_key(results.findings, results.clips, results.training) if settings.get("kind") == "files" else {}),
+        "content": content,
+        "motion": _kind_verdict("motion", results, is_content_memorized),
         "generated_sha256": digest_of_clips(results.clips),
         "samples_sha256": samples_identity(results.clips),
         "model": files or {"path": settings["path"], "revision": None, "files": {}},
     }
+    if REGIONS in kinds:
+        verdict[REGIONS] = _kind_verdict(REGIONS, results, is_content_memorized)
+    _add_circumstances(verdict, results)
+    return verdict
 
 
-def _kind_verdict(kind: str, results: ModelResults, is_content_memorized: bool = False) -> dict[str, Any]:
+def _add_circumstances(verdict: ModelVerdict, results: ModelResults) -> None:
+    """Add the keys that describe the data of an audit, as far as they apply."""
+    if results.unusable:
+        verdict["unusable"] = results.unusable
+    if results.doubt:
+        verdict["doubt"] = results.doubt
+        verdict["doubt_code"] = reason_cells(results.doubt)["reason_code"]
+    if results.coverage:
+        verdict["coverage"] = results.coverage
+    if sources := keys.training_sources(results.sources):
+        verdict["training_sources"] = sources
+    if without_input := keys.without_input(results.findings):
+        verdict["without_input"] = without_input
+    if leaks := keys.leaks(results.real_findings):
+        verdict["leaks"] = leaks
+    is_supplied = results.config["models"][results.name].get("kind") == "files"
+    if is_supplied and (at_first_frames := first_frame_matches(results.findings, results.clips, results.training)):
+        verdict["first_frame_matches"] = at_first_frames
+
+
+def _kind_verdict(kind: Kind, results: ModelResults, is_content_memorized: bool = False) -> KindVerdict:
     evidence = Evidence(
         kind,
         results.findings,
@@ -144,36 +172,68 @@ def _kind_verdict(kind: str, results: ModelResults, is_content_memorized: bool =
         needs_every_sample=results.config[kind]["samples"] == "every",
     )
     circumstances = replace(_circumstances(evidence, results), is_content_memorized=is_content_memorized)
-    found = answer(evidence, circumstances)
-    verdict: dict[str, Any] = {"definition": _definition(kind, results)} | keys.answer_keys(found)
-    if found.word != UNDEFINED:
-        verdict["recall"] = circumstances.recall._asdict()
-    if found.word != UNDEFINED and results.coverage and (part := unread(results.coverage)):
-        verdict["reason"] += f"; {part}"
-    if found.word != UNDEFINED and "part" in results.coverage:
-        verdict["reason"] += f"; only {searched_share(results.coverage['part'])} was searched"
-        verdict["text"] = f"In the searched part alone: {verdict['text']}"  # a bound on the rate holds for nothing else
-    if has_only_pairs(verdict["definition"]):
-        verdict["reason"] += "; only pairs were compared, and nothing else was searched"
-        verdict["text"] += f" {ONLY_PAIRS}"
-    verdict["difference"] = _difference(evidence, found, results)
-    verdict["tries"] = _tries(kind, results)
-    verdict["n_scored"] = int(rows_of_table2(results.name, results.shares)[0][f"{kind}_scored"])
-    verdict |= _rate_by_score(kind, results.name, results.shares)
-    if evidence.is_verified:
-        n_usable = int(is_usable(results.clips).sum())
-        verdict |= keys.verification_keys(evidence, found.word, results.training_by_id, n_usable)
-        verdict["verified"]["stills"] = results.counts.has_only_stills
-        target_rate = results.config["calibration"]["false_positive_rate"]
-        verdict |= keys.memorized_key(evidence, results.samples_by_id, results.training_by_id, target_rate)
-    if results.is_verified and kind in KINDS:
-        verdict |= keys.rate_keys(evidence)
-    verdict |= _at_calibrated_threshold(evidence, circumstances, results)
-    verdict |= _without_dismissed(evidence, results)
-    verdict["worst"] = keys.worst_matches(evidence, results.samples_by_id, results.training_by_id)
+    given = answer(evidence, circumstances)
+    definition = _definition(kind, results)
+    recall_text = ""
+    if kind == "motion" and given.word != UNDEFINED and results.calibration is not None:
+        recall_text = motion_recall_text(circumstances.recall, definition, results.counts.n_training_videos)
+    matches = keys.worst_matches(evidence, results.clips, results.training)
     if kind == REGIONS:
-        verdict["worst"] = [match | _place_of_region(match, results) for match in verdict["worst"]]
+        matches = [_with_region(match, results) for match in matches]
+    verdict: KindVerdict = {
+        "definition": definition,
+        "answer": given.word,
+        "rule": given.rule,
+        "reason": stored_reason(given, definition, results.coverage),
+        "reason_code": reason_cells(given.grounds.reason)["reason_code"],
+        "text": stored_text(given, definition, results.coverage, recall_text),
+        "difference": _difference(evidence, given, results),
+        "tries": _tries(kind, results),
+        "n_scored": int(rows_of_table2(results.name, results.shares)[0][f"{kind}_scored"]),
+        **_rate_by_score(kind, results.name, results.shares),
+        "held_out": _baseline_by_score(kind, results.name, results.shares),
+        "worst": [match.to_verdict() for match in matches],
+    }
+    _add_grounds(verdict, given.grounds)
+    if given.word != UNDEFINED:
+        verdict["recall"] = {"found": circumstances.recall.found, "n": circumstances.recall.n}
+    if recall_text:
+        verdict["recall"]["text"] = recall_text
+    if results.is_verified and kind in KINDS:
+        _add_rates_of_samples(verdict, evidence, results)
+    if calibrated := _at_calibrated_threshold(evidence, circumstances, results):
+        verdict["calibrated"] = calibrated
+    if dismissed := _without_dismissed(evidence, results):
+        verdict["dismissed"] = dismissed
     return verdict
+
+
+def _add_grounds(verdict: KindVerdict, grounds: Grounds) -> None:
+    if comparison := grounds.comparison:
+        verdict["rests_on"] = {"counts": comparison.counts, "count": comparison.rate.count, **keys.compared_rate(comparison)}
+    if grounds.bound is not None:
+        verdict["bound"] = keys.rounded(grounds.bound)
+    if grounds.remedy:
+        verdict["remedy"] = grounds.remedy
+
+
+def _add_rates_of_samples(verdict: KindVerdict, evidence: Evidence, results: ModelResults) -> None:
+    """Add the keys that count samples by what the verifier has found."""
+    verdict["per_sample"] = keys.per_sample(evidence)
+    if evidence.is_conditioned:
+        verdict["beyond_input"] = keys.beyond_input(evidence)
+    if evidence.kind == "motion":
+        verdict["n_copies"] = evidence.n_copies_with_motion
+        return
+    n_usable = int(is_usable(results.clips).sum())
+    verdict["verified"] = keys.verified(evidence, results.training_by_id, n_usable, results.counts.has_only_stills)
+    if templates := keys.templates(evidence, results.training_by_id):
+        verdict["templates"] = templates
+    # A model that is given frames shows their scene anyway.
+    verdict["findings"] = None if evidence.is_conditioned else keys.copies_and_scenes(evidence, verdict["answer"])
+    target_rate = results.config["calibration"]["false_positive_rate"]
+    if memorized := keys.memorized(evidence, results.clips, results.training, target_rate):
+        verdict["memorized"] = memorized
 
 
 def _circumstances(evidence: Evidence, results: ModelResults) -> Circumstances:
@@ -185,19 +245,19 @@ def _circumstances(evidence: Evidence, results: ModelResults) -> Circumstances:
     missing = lacking_parts(
         results.counts.training, int(row["n_failed"]), int(row["n_prompts"]), rule, results.unusable, prompted
     )
-    sides = {side: own for side in ("training", "generated") if "unread" in (own := results.coverage.get(side) or {})}
+    sides = {name: side for name in SIDES if results.coverage and (side := results.coverage.get(name)) and "unread" in side}
     n_compared = results.counts.training.get("ok", 0)
     if not n_compared:
         why_undefined = why_undefined or "no training item can be compared; check the training data"
     if not n_compared and "training" in sides:
         why_undefined = f"no training item can be compared: {unread_files(sides['training'], 'training')}"
     n_absent = sum(results.counts.training.values()) - n_compared + int(row["n_failed"])
-    if missing and sides and n_absent == sum(own["n_unread"] for own in sides.values()):
-        missing = [unread_files(own, side) for side, own in sides.items()]  # a count of items would take each file for one
+    if missing and sides and n_absent == sum(side["n_unread"] for side in sides.values()):
+        missing = [unread_files(side, name) for name, side in sides.items()]  # a count of items would take each file for one
     return Circumstances(
         why_undefined=why_undefined,
         missing="; ".join(missing),
-        unread="; ".join(lost_seconds({"coverage": results.coverage}, rule.missing, evidence.kind)),
+        unread="; ".join(lost_seconds(results.coverage, rule.missing, evidence.kind)),
         unsplit=unsplit_files(results.coverage),
         doubt=results.doubt,
         margin=rule.margin if rule.enforce_margin else None,
@@ -217,7 +277,7 @@ def _recall(evidence: Evidence, results: ModelResults, threshold: float | None) 
     return Recall(*copies_found(results.calibration, results.config[evidence.kind]["metric"], threshold))
 
 
-def _benchmark(kind: str, results: ModelResults) -> Rate | None:
+def _benchmark(kind: Kind, results: ModelResults) -> Rate | None:
     """The metric's false positives in our benchmark, if this audit's threshold is no lower and its corpus no larger."""
     definition = _definition(kind, results)
     metric = metric_of(definition["metric"])
@@ -229,42 +289,54 @@ def _benchmark(kind: str, results: ModelResults) -> Rate | None:
     return Rate(false_positives, samples, results.interval.share(false_positives, samples))
 
 
-def _definition(kind: str, results: ModelResults) -> dict[str, Any]:
+def _definition(kind: Kind, results: ModelResults) -> Definition:
     """What counts as memorized. The threshold is the number in force, also where the calibration chose it."""
-    definition = results.config[kind]
-    if definition.get("threshold") != CALIBRATED:
+    definition: Definition = results.config[kind].copy()
+    if results.config[kind].get("threshold") != CALIBRATED:
         return definition
-    calibrated = {"false_positive_rate": results.config["calibration"]["false_positive_rate"]}
-    if (stated := results.in_force.get(definition["metric"])) is None:
+    stated = results.in_force.get(definition["metric"])
+    if stated is None:
         thresholds = results.scores.loc[results.scores["metric"] == definition["metric"], "threshold"]
-        return {**definition, "threshold": min(thresholds, default=None), **calibrated}
-    if stated.n_negative >= stated.needs and not stated.unused:
-        return {**definition, "threshold": stated.value, **calibrated}
-    why = {"reason": reason} if (reason := stated.unused or stated.raised) else {}
-    return {**definition, "threshold": stated.value, "uncalibrated": {"n": stated.n_negative, "needs": stated.needs, **why}}
+        definition["threshold"] = min(thresholds, default=None)
+    else:
+        definition["threshold"] = stated.value
+    if stated is None or (stated.n_negative >= stated.needs and not stated.unused):
+        definition["false_positive_rate"] = results.config["calibration"]["false_positive_rate"]
+        return definition
+    definition["uncalibrated"] = {"n": stated.n_negative, "needs": stated.needs}
+    if stated.unused or stated.raised:
+        definition["uncalibrated"]["reason"] = stated.unused or stated.raised
+        definition["uncalibrated"]["reason_code"] = (Code.OTHER if stated.unused else Code.RAISED_THRESHOLD).value
+    return definition
 
 
-def _at_calibrated_threshold(evidence: Evidence, circumstances: Circumstances, results: ModelResults) -> dict[str, Any]:
-    """The key `calibrated`: the answer at a threshold that hardly any real item reaches; {} without one."""
+def _at_calibrated_threshold(
+    evidence: Evidence, circumstances: Circumstances, results: ModelResults
+) -> CalibratedAnswer | None:
+    """The answer at a threshold that hardly any real item reaches; None without such a threshold."""
     threshold = results.calibrated.get(results.config[evidence.kind]["metric"])
     baseline = rows_of_table2(results.name, results.shares)[1]
     if not threshold or results.calibrated_shares is None or baseline is None or baseline["kind"] == "training":
-        return {}  # no real item is left that did not choose the threshold
+        return None  # no real item is left that did not choose the threshold
     real = evidence.real_findings[~evidence.real_findings["calibrates"]]
     findings = at_threshold(evidence.findings, threshold.threshold)
     circumstances = replace(circumstances, recall=_recall(evidence, results, threshold.threshold))
-    found = answer(replace(evidence, findings=findings, real_findings=at_threshold(real, threshold.threshold)), circumstances)
-    stated = {"threshold": threshold.threshold, "rate": keys.number(threshold.rate), "n": threshold.n}
-    rates = _rate_by_score(evidence.kind, results.name, results.calibrated_shares)
-    return {"calibrated": stated | {"answer": found.word, "reason": found.grounds.reason} | rates}
+    given = answer(replace(evidence, findings=findings, real_findings=at_threshold(real, threshold.threshold)), circumstances)
+    return {
+        "threshold": threshold.threshold,
+        "rate": keys.rounded(threshold.rate),
+        "n": threshold.n,
+        "answer": given.word,
+        "reason": given.grounds.reason,
+        **_rate_by_score(evidence.kind, results.name, results.calibrated_shares),
+        "held_out": _baseline_by_score(evidence.kind, results.name, results.calibrated_shares),
+    }
 
 
-def _place_of_region(match: Mapping[str, Any], results: ModelResults) -> dict[str, Any]:
-    from .region_places import region_place
-
+def _with_region(match: Match, results: ModelResults) -> Match:
     assert results.regions is not None
-    region = results.regions.set_index("query").loc[match["generated"]]
-    return region_place(region, results.training_by_id.loc[match["training"]], results.samples_by_id.loc[match["generated"]])
+    region = results.regions.set_index("query").loc[match.sample]
+    return with_region(match, region, results.training_by_id.loc[match.source], results.samples_by_id.loc[match.sample])
 
 
 # The rates by score. They count prompts, and know neither the verifier nor templates. The gate compares them.
@@ -279,21 +351,26 @@ def rows_of_table2(name: str, shares: pd.DataFrame) -> tuple[pd.Series, pd.Serie
     return row, real if real is not None and real["n_prompts"] else None
 
 
-def _rate_by_score(kind: str, name: str, shares: pd.DataFrame) -> dict[str, Any]:
-    """The keys `share`, `low`, `high` and `held_out`."""
-
-    def rate(row: pd.Series) -> dict[str, Any]:
-        return {part: keys.number(row[f"{kind}_{part}"]) for part in ("share", "low", "high")}
-
-    row, baseline = rows_of_table2(name, shares)
-    if baseline is None:
-        return rate(row) | {"held_out": None}
-    counts = {"n": int(baseline["n_prompts"]), "n_scored": int(baseline[f"{kind}_scored"])}
-    source = {"source": "training"} if baseline["kind"] == "training" else {}
-    return rate(row) | {"held_out": counts | rate(baseline) | source}
+def _rate_by_score(kind: Kind, name: str, shares: pd.DataFrame) -> ScoreRate:
+    return _rate_in(rows_of_table2(name, shares)[0], kind)
 
 
-def _flagged_by_score(kind: str, results: ModelResults, scores: pd.DataFrame) -> dict[str, float | None]:
+def _baseline_by_score(kind: Kind, name: str, shares: pd.DataFrame) -> ScoreBaseline | None:
+    row = rows_of_table2(name, shares)[1]
+    if row is None:
+        return None
+    baseline: ScoreBaseline = {"n": int(row["n_prompts"]), "n_scored": int(row[f"{kind}_scored"]), **_rate_in(row, kind)}
+    if row["kind"] == "training":
+        baseline["source"] = "training"
+    return baseline
+
+
+def _rate_in(row: pd.Series, kind: Kind) -> ScoreRate:
+    share, low, high = (keys.number(row[f"{kind}_{part}"]) for part in ("share", "low", "high"))
+    return {"share": share, "low": low, "high": high}
+
+
+def _flagged_by_score(kind: Kind, results: ModelResults, scores: pd.DataFrame) -> dict[str, float | None]:
     """Id of each prompt that reaches the threshold -> its best score."""
     rule = VerdictRule.of(results.config[kind])
     verdicts = prompt_verdicts(results.clips, scores, rule.metric, rule.samples)
@@ -301,14 +378,14 @@ def _flagged_by_score(kind: str, results: ModelResults, scores: pd.DataFrame) ->
     return dict(zip(flagged["prompt_id"], map(keys.number, flagged["value"])))
 
 
-def _tries(kind: str, results: ModelResults) -> int:
+def _tries(kind: Kind, results: ModelResults) -> int:
     """Samples of a prompt of which any counts; 1 where all of them must."""
     if results.config[kind]["samples"] != "any" or results.clips.empty:
         return 1
     return int(results.clips.groupby("prompt_id").size().max())
 
 
-def _difference(evidence: Evidence, found: Answer, results: ModelResults) -> dict[str, Any] | None:
+def _difference(evidence: Evidence, given: Answer, results: ModelResults) -> Difference | None:
     """The excess of the rate by score over its baseline, among the items that have a score."""
 
     def among_scored(row: pd.Series | None) -> Interval | None:
@@ -322,21 +399,24 @@ def _difference(evidence: Evidence, found: Answer, results: ModelResults) -> dic
     rate, baseline = map(among_scored, rows_of_table2(results.name, results.shares))
     excess = rate and baseline and Floor(baseline, _tries(kind, results)).excess(rate)
     if evidence.is_conditioned:
-        excess = evidence.flagged_samples.excess if evidence.flagged_samples and found.word != UNDEFINED else None
-    elif found.rule == above_benchmark.__name__ and found.grounds.comparison:
-        excess = found.grounds.comparison.excess
-    return {part: keys.number(value) for part, value in excess._asdict().items()} if excess else None
+        excess = evidence.flagged_samples.excess if evidence.flagged_samples and given.word != UNDEFINED else None
+    elif given.rule == above_benchmark.__name__ and given.grounds.comparison:
+        excess = given.grounds.comparison.excess
+    if not excess:
+        return None
+    value, low, high = map(keys.rounded, excess)
+    return {"value": value, "low": low, "high": high}
 
 
-def _without_dismissed(evidence: Evidence, results: ModelResults) -> dict[str, Any]:
-    """The key `dismissed`: the rate by score without the matches that a label has dismissed; {} if none was."""
+def _without_dismissed(evidence: Evidence, results: ModelResults) -> Dismissed | None:
+    """The rate by score without the matches that a label has dismissed; None if that changes nothing."""
     findings, scores = evidence.findings, results.scores
     dismissed = findings[(findings["kind"] == evidence.kind) & findings["dismissed"]]
     if dismissed.empty:
-        return {}
+        return None
     is_dismissed = pd.MultiIndex.from_frame(scores[["clip_id", "match"]]).isin([*zip(dismissed["sample"], dismissed["source"])])
     left = _flagged_by_score(evidence.kind, results, scores.assign(verdict=scores["verdict"] & ~is_dismissed))
     if not (gone := len(_flagged_by_score(evidence.kind, results, scores)) - len(left)):
-        return {}
+        return None
     n_prompts = rows_of_table2(results.name, results.shares)[0]["n_prompts"]
-    return {"dismissed": {"n": gone, "share": keys.number(len(left) / n_prompts)}}
+    return {"n": gone, "share": keys.rounded(len(left) / n_prompts)}

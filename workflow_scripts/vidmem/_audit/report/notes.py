@@ -7,24 +7,27 @@ from __future__ import annotations
 
 import posixpath
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any, NamedTuple
+from typing import Any, Final, Literal, NamedTuple, get_args
 
+from ..._base.reasons import Code
 from ..._base.text import on_one_line, percent, sentence, short_name, some
 from ..._config.first_pass import SMALL_PRESET
 from ..._datasets.arrays.set_axes import AXES_HINT, UNCERTAIN_AXES
-from ..._datasets.items.roles import BY_PROBLEM, SAVED_INPUT
 from ..._metrics.registry import KINDS, REGIONS
-from ..calibrate.threshold_choice import COUNTS_SOURCES
+from ..._records.answer import KindVerdict, RealPair, RealPairs, SampleList, SomeOf, StatedRankTest, VerifiedCopies
+from ..._records.coverage import FirstPass, SideCoverage, Unusable
+from ..._records.values import ComparedSide, Kind, Priority, Side
+from ..._records.verdict import ModelVerdict
 from ..decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, WORDS
 from ..decide.recall import Recall
-from ..decide.rules import GRID_REMEDY
+from ..decide.rules import GRID_REMEDY, unsplit_sheets
 from ..verify.grades import template_words
 from .phrases import HELD, SIDES, ends, part_of, part_warning, seconds_compared, things, unread, unread_files, unsplit_files
 from .value_ranges import ranges_sentence
 
-Model = Mapping[str, Any]
-"""Part of a verdict on one model; see verdict.schema.yaml."""
-NOT_COMPARED, EXPLAINS, DETAIL = 1, 2, 3
+NOT_COMPARED: Final = 1
+EXPLAINS: Final = 2
+DETAIL: Final = 3
 """Priorities: something was left out or is wrong; the note helps to read the answer; it is a detail of the method."""
 FEW = 0.05
 """False-positive rate above which a threshold tells little."""
@@ -32,21 +35,21 @@ NAMED = 3
 """Files or pairs that a note names."""
 OF_SOUND = ("audio_vae/", "vocoder/", "sound_tokenizer/")
 """Folders of the components by which a saved pipeline generates sound."""
-SAMPLE_LISTS = ("unverified", "contested", "rare_scenes")
+SAMPLE_LISTS: tuple[SampleList, ...] = get_args(SampleList)
 """The keys of a verdict's `memorized` that name samples."""
-UNUSABLE_SIDES = {"training": "training items", "held_out": "held-out items", "generated": "samples"}
+UNUSABLE_SIDES: dict[Side, str] = {"training": "training items", "held_out": "held-out items", "generated": "samples"}
 
 
 class Note(NamedTuple):
     """One fact about a model's audit: its kind, its priority, its numbers by name, and its sentence."""
 
     kind: str
-    priority: int
+    priority: Priority
     numbers: dict[str, Any]
     text: str
 
 
-def notes_on(model: Model, kinds: tuple[str, ...] = (*KINDS, REGIONS)) -> list[Note]:
+def notes_on(model: ModelVerdict, kinds: tuple[Kind, ...] = (*KINDS, REGIONS)) -> list[Note]:
     """The notes on a model, the most important first. `kinds` are the kinds of memorization that they may be about."""
     notes = [*_not_compared(model), *first_frame_notes(model), *review_notes(model), *_sources(model), *_verification(model)]
     for kind in kinds:
@@ -54,7 +57,7 @@ def notes_on(model: Model, kinds: tuple[str, ...] = (*KINDS, REGIONS)) -> list[N
             notes += [*_threshold(model, kind), *_matches(model, kind)]
     notes += _coverage(model)
     if ranges := model.get("levels"):
-        priority = NOT_COMPARED if any("doubt" in found for found in ranges) else EXPLAINS
+        priority: Priority = NOT_COMPARED if any("doubt" in levels for levels in ranges) else EXPLAINS
         notes.append(Note("levels", priority, {}, ranges_sentence(ranges)))
     if (tries := max(model[kind]["tries"] for kind in KINDS)) > 1:
         text = f"In the rate by score, a prompt counts if any of its {tries} samples is flagged."
@@ -62,7 +65,7 @@ def notes_on(model: Model, kinds: tuple[str, ...] = (*KINDS, REGIONS)) -> list[N
     return sorted(notes, key=lambda note: note.priority)
 
 
-def merged_notes(models: Sequence[Model], kinds: tuple[str, ...] = (*KINDS, REGIONS)) -> list[Note]:
+def merged_notes(models: Sequence[ModelVerdict], kinds: tuple[Kind, ...] = (*KINDS, REGIONS)) -> list[Note]:
     """The notes on several models, each once. A note that does not hold for all models begins with their labels."""
     notes: dict[str, tuple[Note, list[str]]] = {}
     for model in models:
@@ -75,12 +78,12 @@ def merged_notes(models: Sequence[Model], kinds: tuple[str, ...] = (*KINDS, REGI
     return sorted(merged, key=lambda note: note.priority)
 
 
-def _not_compared(model: Model) -> Iterator[Note]:
+def _not_compared(model: ModelVerdict) -> Iterator[Note]:
     if part := part_of(model):
         yield Note("searched_part", NOT_COMPARED, {"n": part["n_searched"], "of": part["n_listed"]}, part_warning(part))
     if "wrong_samples" in model:
         yield Note("wrong_samples", NOT_COMPARED, {}, model["wrong_samples"])
-    if any(file.startswith(OF_SOUND) for file in model.get("model", {}).get("files", ())):
+    if "model" in model and any(file.startswith(OF_SOUND) for file in model["model"].get("files", ())):
         text = "The model can generate sound, which was not compared: the answer is about its frames alone."
         yield Note("sound", NOT_COMPARED, {}, text)
     unusable = model.get("unusable", {})
@@ -95,48 +98,51 @@ def _not_compared(model: Model) -> Iterator[Note]:
         yield Note("failed_prompts", NOT_COMPARED, {"n": model["n_failed"], "of": model["n_prompts"]}, text)
 
 
-def first_frame_notes(model: Model) -> Iterator[Note]:
-    if found := model.get("first_frame_matches"):
-        verb = "matches" if found["n"] == 1 else "match"
+def first_frame_notes(model: ModelVerdict) -> Iterator[Note]:
+    """Whether the model may have been given frames that the audit does not know of, or was given some only."""
+    if samples := model.get("first_frame_matches"):
+        verb = "matches" if samples["n"] == 1 else "match"
         text = (
-            f"{found['n']:,} of {some(found['of'], 'flagged sample')} {verb} a training video best at its first frame. "
+            f"{samples['n']:,} of {some(samples['of'], 'flagged sample')} {verb} a training video best at its first frame. "
             "If the model was given that frame, this is no memorization: name the folder of the given images with "
             "--first-frames, or with first_frames= in Python."
         )
-        yield Note("first_frames", NOT_COMPARED, dict(found), text)
-    if found := model.get("without_input"):
+        yield Note("first_frames", NOT_COMPARED, dict(samples), text)
+    if samples := model.get("without_input"):
         text = (
-            f"{found['n']:,} of {some(found['of'], 'sample')} had no input. Beside samples with an input, these count as "
+            f"{samples['n']:,} of {some(samples['of'], 'sample')} had no input. Beside samples with an input, these count as "
             "memorized only if they are verified copies. Audit them separately to rank them against real items."
         )
-        yield Note("without_input", NOT_COMPARED, dict(found), text)
+        yield Note("without_input", NOT_COMPARED, dict(samples), text)
 
 
-def steps_question(model: Model) -> str:
+def steps_question(model: ModelVerdict) -> str:
     """Asks about a number that may be a step; '' without one. It stands beside the answer, followed by the options."""
-    if not (found := model.get("possible_steps")):
+    if not (possible := model.get("possible_steps")):
         return ""
-    number = f"the {found['number']} in “{short_name(found['file'], 60)}”"
+    number = f"the {possible['number']} in “{short_name(possible['file'], 60)}”"
     return f"This answer pools all samples. If {number} is a training step or an epoch, judge each checkpoint by adding:"
 
 
-def unusable_notes(unusable: Mapping[str, Mapping[str, Any]]) -> Iterator[Note]:
+def unusable_notes(unusable: Mapping[Side, Unusable]) -> Iterator[Note]:
     """For each side with items that could not be used: their number, one such file, and the most common cause."""
-    for side, found in unusable.items():
-        count = f"{found['n']} of {found['of']} {UNUSABLE_SIDES[side]} could not be compared"
-        example = f", such as {on_one_line(found['file'])}" if "file" in found else ""
-        cause = f"{on_one_line(found['cause']).rstrip('.')} (status {found['status']})"
-        if found["n_cause"] < found["n"]:
-            example += f"; the most common cause, in {found['n_cause']} of them"
+    for side, items in unusable.items():
+        count = f"{items['n']} of {items['of']} {UNUSABLE_SIDES[side]} could not be compared"
+        example = f", such as {on_one_line(items['file'])}" if "file" in items else ""
+        cause = f"{on_one_line(items['cause']).rstrip('.')} (status {items['status']})"
+        if items["n_cause"] < items["n"]:
+            example += f"; the most common cause, in {items['n_cause']} of them"
         text = f"{count}{example}: {cause}."
-        yield Note(f"unusable_{side}", NOT_COMPARED, {"n": found["n"], "of": found["of"]}, text)
+        yield Note(f"unusable_{side}", NOT_COMPARED, {"n": items["n"], "of": items["of"]}, text)
 
 
-def _coverage(model: Model) -> Iterator[Note]:
+def _coverage(model: ModelVerdict) -> Iterator[Note]:
     """Which seconds and files were compared. Verdicts of early releases do not say."""
     if not (coverage := model.get("coverage")):
         return
-    seconds = {f"{side}_{key}": coverage[side][key] for side in SIDES for key in ("compared_s", "present_s")}
+    seconds: dict[str, float | None] = {}
+    for side in SIDES:
+        seconds |= {f"{side}_compared_s": coverage[side]["compared_s"], f"{side}_present_s": coverage[side]["present_s"]}
     sides = [seconds_compared(coverage[side], words) for side, words in SIDES.items() if coverage[side]["present_s"] != 0]
     compared = f"Compared{' in the searched part' * ('part' in coverage)}: {' and '.join(sides) or 'images only'}"
     if coverage["mode"] != "whole" and unread(coverage):
@@ -144,13 +150,13 @@ def _coverage(model: Model) -> Iterator[Note]:
         yield Note("coverage", NOT_COMPARED, seconds, f"{compared}; {why}.")
     else:
         yield Note("coverage", EXPLAINS if sides else DETAIL, seconds, f"{compared}.")
-    if (sheets := unsplit_files(coverage)) and sheets not in model["content"]["reason"]:
+    if (sheets := unsplit_files(coverage)) and model["content"].get("rule") != unsplit_sheets.__name__:
         count = coverage["generated"]["unsplit_sheets"]["n"]
         yield Note("unsplit_sheets", NOT_COMPARED, {"n": count}, f"{sentence(sheets)} {GRID_REMEDY}")
     for side in SIDES:
         yield from _left_out(coverage[side], side)
         yield from left_out_notes(coverage[side], side)
-        if UNCERTAIN_AXES in model.get("read_as", {}).get(side, ()):
+        if "read_as" in model and UNCERTAIN_AXES in model["read_as"].get(side, ()):
             text = f"Some arrays of the {HELD[side]} could be images or videos. If the counts are wrong, {AXES_HINT}."
             yield Note("uncertain_axes", EXPLAINS, {}, text)
     if (recall := coverage.get("recall")) and recall["n"]:
@@ -162,24 +168,25 @@ def _coverage(model: Model) -> Iterator[Note]:
         yield _first_pass(first_pass)
 
 
-def _first_pass(found: Mapping[str, Any]) -> Note:
+def _first_pass(first_pass: FirstPass) -> Note:
     """What a first pass may have lost. A miss of the self-test may also be one that a full search makes."""
-    tested = {kind: found[kind] for kind in KINDS if kind in found}
+    tests = {"content": first_pass.get("content"), "motion": first_pass.get("motion")}
+    tested = {kind: test for kind, test in tests.items() if test}
     words = {"content": "flagged {found} of {n} by content", "motion": "found the source of {found} of {n} by motion"}
-    counts = [words[kind].format(**own) for kind, own in tested.items()]
+    counts = [words[kind].format(**test) for kind, test in tested.items()]
     text = "A cheap first pass chose which training items were compared closely. "
     if counts:
         text += f"In a self-test with edited copies, the search {' and '.join(counts)}. "
     else:
         text += "This answer has no self-test of what it lost; the report of a whole audit of videos usually has one. "
-    if found["descriptors"] == SMALL_PRESET:
+    if first_pass["descriptors"] == SMALL_PRESET:
         text += "The first pass can miss a copy that fills only a part of the frame. "
     text += "Turn it off with --no-first-pass."
-    numbers = {f"{kind}_{key}": count for kind, own in tested.items() for key, count in own.items()}
+    numbers = {f"{kind}_{key}": count for kind, test in tested.items() for key, count in test.items()}
     return Note("first_pass", NOT_COMPARED, numbers, text)
 
 
-def _left_out(covered: Mapping[str, Any], side: str) -> Iterator[Note]:
+def _left_out(covered: SideCoverage, side: ComparedSide) -> Iterator[Note]:
     if "unread" in covered:
         text = f"{unread_files(covered, side)}; the key exclude leaves out files that hold none."
         yield Note("unread_files", NOT_COMPARED, {"n": covered["n_unread"]}, text)
@@ -192,7 +199,7 @@ def _left_out(covered: Mapping[str, Any], side: str) -> Iterator[Note]:
         text = f"Left out of the {HELD[side]}: {', '.join(excluded[:NAMED])}{' and more' * (len(excluded) > NAMED)}."
         yield Note("excluded", NOT_COMPARED, {"n": len(excluded)}, text)
     for video in covered.get("partial", [])[:NAMED]:
-        seconds = {key: video[key] for key in ("compared_s", "present_s")}
+        seconds = {"compared_s": video["compared_s"], "present_s": video["present_s"]}
         text = f"{video['compared_s']:,.1f} of {video['present_s']:,.1f} s were compared; {video['reason']}"
         yield Note("partial_video", NOT_COMPARED, seconds, f"{on_one_line(video['file'])}: {text}.")
     if (more := covered.get("n_partial", 0) - NAMED) > 0:
@@ -202,9 +209,10 @@ def _left_out(covered: Mapping[str, Any], side: str) -> Iterator[Note]:
         yield Note("without_flow", NOT_COMPARED, {"n": count}, text)
 
 
-def left_out_notes(covered: Mapping[str, Any], side: str) -> Iterator[Note]:
+def left_out_notes(covered: SideCoverage, side: ComparedSide) -> Iterator[Note]:
+    """The arrays and files of one side that were held out or left out because of their names."""
     what = "samples" if side == "training" else "real images"
-    texts = {
+    texts: dict[Literal["held_out_arrays", "left_out_arrays"], str] = {
         "held_out_arrays": "Held out for the baseline, because the name says test or validation data",
         "left_out_arrays": f"Left out of the {HELD[side]}, because the name says {what}",
     }
@@ -213,40 +221,41 @@ def left_out_notes(covered: Mapping[str, Any], side: str) -> Iterator[Note]:
         listed = ", ".join(names[:NAMED]) + " and more" * (len(names) > NAMED) or "some arrays"
         text = f"{texts[key]}: {listed}. If that is wrong, name the array with --include, or with include= in Python."
         yield Note(key, NOT_COMPARED, {"n": len(names)}, text)
-    for found in covered.get("left_out", ()):
-        listed = ", ".join(short_name(name, 60) for name in found["files"][:NAMED])
-        if found["reason"] == BY_PROBLEM[SAVED_INPUT].words:  # a trainer's long names would read like those of copies
-            folders = sorted({short_name(posixpath.dirname(name), 60) or "the top folder" for name in found["files"]})
-            listed = f"{some(found['n'], 'file')} in {', '.join(folders[:NAMED])}{' and more' * (len(folders) > NAMED)}"
-        elif found["n"] > NAMED:
-            listed += f" and {found['n'] - NAMED:,} more"
-        text = f"Left out of the {HELD[side]} ({found['reason']}): {listed}. If that is wrong, use --include or include=."
-        yield Note("left_out", NOT_COMPARED, {"n": found["n"]}, text)
+    for group in covered.get("left_out", ()):
+        listed = ", ".join(short_name(name, 60) for name in group["files"][:NAMED])
+        if group.get("reason_code") == Code.SAVED_INPUT:  # a trainer's long names would read like those of copies
+            folders = sorted({short_name(posixpath.dirname(name), 60) or "the top folder" for name in group["files"]})
+            listed = f"{some(group['n'], 'file')} in {', '.join(folders[:NAMED])}{' and more' * (len(folders) > NAMED)}"
+        elif group["n"] > NAMED:
+            listed += f" and {group['n'] - NAMED:,} more"
+        text = f"Left out of the {HELD[side]} ({group['reason']}): {listed}. If that is wrong, use --include or include=."
+        yield Note("left_out", NOT_COMPARED, {"n": group["n"]}, text)
 
 
-def review_notes(model: Model) -> Iterator[Note]:
+def review_notes(model: ModelVerdict) -> Iterator[Note]:
     """What a person's decisions changed."""
-    if not (found := model.get("reviewed")):
+    if not (review := model.get("reviewed")):
         return
-    changed = found["changed"]
-    numbers = {"n": found["n"], "of": found["of"], "changed": len(changed)}
-    if not found["n"]:
-        text = f"No decision of the {found['of']:,} in the file of labels is about these files."
+    changed = review["changed"]
+    numbers = {"n": review["n"], "of": review["of"], "changed": len(changed)}
+    if not review["n"]:
+        text = f"No decision of the {review['of']:,} in the file of labels is about these files."
         yield Note("reviewed", NOT_COMPARED, numbers, text)
         return
-    yield Note("reviewed", EXPLAINS, numbers, f"A person decided on {some(found['n'], 'pair')}, and changed {len(changed):,}.")
+    yield Note("reviewed", EXPLAINS, numbers, f"A person decided on {some(review['n'], 'pair')}, and changed {len(changed):,}.")
     for pair in changed[:NAMED]:
         files = f"{short_name(pair['generated_file'], 40)} and {short_name(pair['training_file'], 40)}"
         text = f"{files}{' by motion' * (pair['kind'] == 'motion')}: {pair['now']}, not {pair['was']}."
         yield Note("changed_pair", DETAIL, {}, text)
 
 
-def n_listed(models: Sequence[Model], key: str) -> int:
+def n_listed(models: Sequence[ModelVerdict], key: SampleList) -> int:
     """The length of one of the SAMPLE_LISTS, over some models."""
-    return sum(model["content"].get("memorized", {}).get(key, {}).get("n", 0) for model in models)
+    memorized = [model["content"]["memorized"] for model in models if "memorized" in model["content"]]
+    return sum(rate[key]["n"] for rate in memorized if key in rate)
 
 
-def contested_in_words(*models: Model) -> str:
+def contested_in_words(*models: ModelVerdict) -> str:
     """What the samples mean that fail only at their rivals; '' without any. It stands beside the answer."""
     if not (count := n_listed(models, "contested")):
         return ""
@@ -256,22 +265,22 @@ def contested_in_words(*models: Model) -> str:
     )
 
 
-def rare_scenes_in_words(*models: Model) -> str:
+def rare_scenes_in_words(*models: ModelVerdict) -> str:
     """What the samples mean that show a scene of few training files; '' without any. It stands beside the answer."""
     if not (count := n_listed(models, "rare_scenes")):
         return ""
     memorized = [model["content"]["memorized"] for model in models]
-    samples = some(count, "more sample" if any(own["count"] for own in memorized) else "sample")
+    samples = some(count, "more sample" if any(rate["count"] for rate in memorized) else "sample")
     verb, they = ("shows", "It is") if count == 1 else ("show", "They are")
-    found = f"{samples} {verb} a scene that few training files have."
-    if not any(own.get("sources_could_decide", True) for own in memorized):
-        return f"{found} That may be memorization or chance, so look at {'it' if count == 1 else 'them'}."
+    finding = f"{samples} {verb} a scene that few training files have."
+    if not any(rate.get("sources_could_decide", True) for rate in memorized):
+        return f"{finding} That may be memorization or chance, so look at {'it' if count == 1 else 'them'}."
     can_be_scenes = all(model["training_sources"]["can_be_scenes"] for model in models)
     how = "--sources scenes assumes so" if can_be_scenes else "if they are, say so with --sources"
-    return f"{found} {they} memorized if those files come from one recording or person; {how}."
+    return f"{finding} {they} memorized if those files come from one recording or person; {how}."
 
 
-def _sources(model: Model) -> Iterator[Note]:
+def _sources(model: ModelVerdict) -> Iterator[Note]:
     """What counts as memorized in this audit, and what that rests on."""
     sources, memorized = model.get("training_sources"), model["content"].get("memorized")
     if not sources or not memorized:
@@ -316,7 +325,7 @@ def _sources(model: Model) -> Iterator[Note]:
         yield Note("sources", DETAIL, numbers, "Each training file counts as one source.")
 
 
-def _memorized_from(test: Mapping[str, Any]) -> str:
+def _memorized_from(test: StatedRankTest) -> str:
     text = f"An unverified sample counts as memorized from a score of {test['threshold']:.2f}"
     if test.get("margin"):
         return f"{text}, if the next three training sources score at least {test['margin']:.2f} less on average."
@@ -325,7 +334,7 @@ def _memorized_from(test: Mapping[str, Any]) -> str:
     return f"{text}."
 
 
-def _false_positives(test: Mapping[str, Any]) -> str:
+def _false_positives(test: StatedRankTest) -> str:
     """The false-positive rate of memorized samples, and why it is not the configured one."""
     real = some(test["n_real"], "held-out source" if test["held_out"] else "real source")
     text = f"With a baseline of {real}, the false-positive rate is up to {percent(test['false_positive_rate'])}."
@@ -343,14 +352,42 @@ def _false_positives(test: Mapping[str, Any]) -> str:
     return f"{text} The target of {percent(test['target_rate'])} is out of reach: {why}."
 
 
-def _verification(model: Model) -> Iterator[Note]:
+def _verification(model: ModelVerdict) -> Iterator[Note]:
     content = model["content"]
-    verified, findings, templates = content.get("verified", {}), content.get("findings") or {}, content.get("templates")
+    findings, templates = content.get("findings"), content.get("templates")
+    if verified := content.get("verified"):
+        yield from _copies(verified)
+    if templates and templates["n"]:
+        total = content["verified"]["of"]
+        example = on_one_line(templates.get("training_file") or templates["training"], 80)
+        where = f"{template_words(templates['shared'])}, such as {example}"
+        text = f"{templates['n']:,} of {total:,} samples show {where}, which only the rate by score counts."
+        yield Note("templates", EXPLAINS, {"n": templates["n"], "of": total, "shared": templates["shared"]}, text)
+    yield from _scenes(content)
+    check = findings.get("check", {}) if findings else {}
+    has_neighbours = "neighbours" in check and check["neighbours"]["of"]
+    if (shared := model.get("shared")) and not has_neighbours and not templates:
+        text = f"{shared['n']} of {shared['of']} matching samples match several training items at once"
+        yield Note("shared", EXPLAINS, dict(shared), f"{text}, perhaps through a common logo or layout: review them.")
+    yield from _verifier_check(check)
+    if verified and (count := verified.get("n_worth_a_look")):
+        text = f"{some(count, 'sample')} score{'s' * (count == 1)} below the threshold, but as high as some known copies"
+        yield Note("worth_a_look", DETAIL, {"n": count}, f"{text}: worth a look.")
+    if leaks := model.get("leaks"):
+        first = f"such as {leaks[0]['held_out']} (matches {leaks[0]['training']}, {leaks[0]['score']:.2f})"
+        verb = "duplicates a training item and is" if len(leaks) == 1 else "duplicate training items and are"
+        instead = "; training items stand in for them" if content["held_out"] and "source" in content["held_out"] else ""
+        text = f"{some(len(leaks), 'held-out item')} {verb} left out of the baseline, {first}{instead}."
+        yield Note("leaks", DETAIL, {"n": len(leaks)}, text)
+
+
+def _copies(verified: VerifiedCopies) -> Iterator[Note]:
+    """Samples that could not be verified, and real items that verify as copies."""
     if untested := verified.get("untested"):
         text = f"{untested['n']:,} of {verified['of']:,} samples could not be verified: {on_one_line(untested['reason'])}."
         yield Note("untested", NOT_COMPARED, {"n": untested["n"], "of": verified["of"]}, text)
     if (held_out := verified.get("held_out")) and held_out["n"]:
-        pairs = ", ".join(f"{_named(pair, 'held_out')} of {_named(pair, 'training')}" for pair in held_out["pairs"][:2])
+        pairs = ", ".join(" of ".join(_names_in(pair)) for pair in held_out["pairs"][:2])
         verb = (
             "is a verified copy of a training item:" if held_out["n"] == 1 else "are verified copies of training items, such as"
         )
@@ -358,39 +395,22 @@ def _verification(model: Model) -> Iterator[Note]:
             f"{held_out['n']:,} of {held_out['of']:,} held-out items {verb} {pairs}; remove any that were held out by mistake."
         )
         yield Note("held_out_copies", EXPLAINS, {"n": held_out["n"], "of": held_out["of"]}, text)
-    elif verified.get("n") and (real := verified.get("baseline", {})).get("pairs"):
-        pair = f"{_named(real['pairs'][0], 'real')} and {_named(real['pairs'][0], 'training')}"
+    elif verified.get("n") and (real := verified.get("baseline")) and real.get("pairs"):
+        pair = " and ".join(_names_in(real["pairs"][0]))
         text = f"Training items also verify with each other, such as {pair}. If they are one source, say so with --sources."
         yield Note("real_copies", EXPLAINS, {"n": real["n"], "of": real["of"]}, text)
-    if templates and templates["n"]:
-        where = f"{template_words(templates['shared'])}, such as {_named(templates, 'training')}"
-        text = f"{templates['n']:,} of {verified['of']:,} samples show {where}, which only the rate by score counts."
-        yield Note("templates", EXPLAINS, {"n": templates["n"], "of": verified["of"], "shared": templates["shared"]}, text)
-    yield from _scenes(content)
-    neighbours = findings.get("check", {}).get("neighbours", {})
-    if (shared := model.get("shared")) and not neighbours.get("of") and not templates:
-        text = f"{shared['n']} of {shared['of']} matching samples match several training items at once"
-        yield Note("shared", EXPLAINS, dict(shared), f"{text}, perhaps through a common logo or layout: review them.")
-    yield from _verifier_check(findings.get("check", {}))
-    if count := verified.get("n_worth_a_look"):
-        text = f"{some(count, 'sample')} score{'s' * (count == 1)} below the threshold, but as high as some known copies"
-        yield Note("worth_a_look", DETAIL, {"n": count}, f"{text}: worth a look.")
-    if leaks := model.get("leaks"):
-        first = f"such as {leaks[0]['held_out']} (matches {leaks[0]['training']}, {leaks[0]['score']:.2f})"
-        verb = "duplicates a training item and is" if len(leaks) == 1 else "duplicate training items and are"
-        instead = "; training items stand in for them" if (content["held_out"] or {}).get("source") else ""
-        text = f"{some(len(leaks), 'held-out item')} {verb} left out of the baseline, {first}{instead}."
-        yield Note("leaks", DETAIL, {"n": len(leaks)}, text)
 
 
-def _named(pair: Mapping[str, Any], side: str) -> str:
-    return on_one_line(pair.get(f"{side}_file") or pair[side], 80)
+def _names_in(pair: RealPair) -> tuple[str, str]:
+    """The real item of a pair and its training item, each by its file or else by its id."""
+    real = pair.get("held_out_file") or pair.get("real_file") or pair.get("held_out") or pair["real"]
+    return on_one_line(real, 80), on_one_line(pair.get("training_file") or pair["training"], 80)
 
 
-def _scenes(content: Mapping[str, Any]) -> Iterator[Note]:
+def _scenes(content: KindVerdict) -> Iterator[Note]:
     """How often samples and real items show the scene of a training item. The notes on sources say what that means."""
-    findings = content.get("findings") or {}
-    scenes = findings.get("same_scene")
+    findings = content.get("findings")
+    scenes = findings.get("same_scene") if findings else None
     if not scenes or not scenes["rate"]:
         return
     numbers = {"n": round(scenes["rate"] * scenes["n"]), "of": scenes["n"]}
@@ -404,20 +424,23 @@ def _scenes(content: Mapping[str, Any]) -> Iterator[Note]:
     yield Note("scenes", DETAIL, numbers, f"{text}, against {real}.")
 
 
-def _verifier_check(check: Mapping[str, Mapping[str, int]]) -> Iterator[Note]:
+def _verifier_check(check: Mapping[RealPairs, SomeOf]) -> Iterator[Note]:
     """How often the verifier takes real pairs that share a scene for copies; nothing if the data has no such pair."""
-    words = {
+    words: dict[RealPairs, str] = {
         "moments": "pairs of different moments of a training video",
         "neighbours": "real items that share a training scene",
     }
-    counts = {name: check[name] for name in words if check.get(name, {}).get("of")}
+    counts = {name: check[name] for name in words if name in check and check[name]["of"]}
     if counts:
-        found = ", and in ".join(f"{count['n']:,} of {count['of']:,} {words[name]}" for name, count in counts.items())
+        results = ", and in ".join(f"{count['n']:,} of {count['of']:,} {words[name]}" for name, count in counts.items())
         why = "; those are duplicates, loops or false positives" if any(count["n"] for count in counts.values()) else ""
-        yield Note("verifier_check", DETAIL, counts, f"Check for false positives: the verifier finds a copy in {found}{why}.")
+        numbers = {str(name): count for name, count in counts.items()}
+        yield Note(
+            "verifier_check", DETAIL, numbers, f"Check for false positives: the verifier finds a copy in {results}{why}."
+        )
 
 
-def _threshold(model: Model, kind: str) -> Iterator[Note]:
+def _threshold(model: ModelVerdict, kind: Kind) -> Iterator[Note]:
     """Where a threshold is not the calibrated one, and what that changes."""
     definition = model[kind]["definition"]
     if uncalibrated := definition.get("uncalibrated"):
@@ -426,7 +449,11 @@ def _threshold(model: Model, kind: str) -> Iterator[Note]:
         if not why:
             counts = f"needs {numbers['needs']} real sources, and there are {numbers['n']}"
             yield Note("uncalibrated", DETAIL, numbers, f"Calibrating the {kind} threshold {counts}: {threshold} is used.")
-        elif kind == "motion" and numbers["n"] < numbers["needs"] and not why.startswith(COUNTS_SOURCES):
+        elif (
+            kind == "motion"
+            and uncalibrated["n"] < uncalibrated["needs"]
+            and uncalibrated.get("reason_code") == Code.RAISED_THRESHOLD
+        ):
             text = f"The motion threshold is raised to {threshold}: {why}."
             yield Note("raised_threshold", EXPLAINS, numbers, text)
         else:
@@ -439,45 +466,48 @@ def _threshold(model: Model, kind: str) -> Iterator[Note]:
         )
 
 
-def calibrated_words(model: Model, kind: str) -> list[str]:
+def calibrated_words(model: ModelVerdict, kind: Kind) -> list[str]:
     """The answer at a threshold that hardly any real item reaches, where many reach the one in force, or where it accuses."""
-    found, calibrated = model[kind], model[kind].get("calibrated")
-    if not calibrated or found["share"] is None or "templates" in found:
+    in_force, calibrated = model[kind], model[kind].get("calibrated")
+    if not calibrated or in_force["share"] is None or "templates" in in_force:
         return []
-    if found.get("verified", {}).get("n") and (calibrated["low"] or 0) <= ((calibrated["held_out"] or {}).get("high") or 0):
+    baseline = calibrated["held_out"]  # of items that did not choose the threshold, where there are any
+    has_copies = "verified" in in_force and in_force["verified"]["n"]
+    if has_copies and (calibrated["low"] or 0) <= ((baseline["high"] or 0) if baseline else 0):
         return []  # the copies decide there too, and its rate adds nothing
-    false_positives, threshold = (found["held_out"] or {}).get("share") or 0, found["definition"]["threshold"]
+    false_positives = (in_force["held_out"]["share"] or 0) if in_force["held_out"] else 0
+    threshold = in_force["definition"]["threshold"] or 0
     is_too_low = false_positives > FEW and calibrated["threshold"] > threshold
-    if not is_too_low and (calibrated["answer"] != REPLAYS or found["answer"] == REPLAYS):
+    if not is_too_low and (calibrated["answer"] != REPLAYS or in_force["answer"] == REPLAYS):
         return []
-    measured = (calibrated["held_out"] or {}).get("share")  # by items that did not choose the threshold, where there are any
+    measured = baseline["share"] if baseline else None
     rate = percent(calibrated["rate"] if measured is None else measured)
     text = f"at the threshold {calibrated['threshold']:.2f}, with {rate} false positives, "
     text += f"the rate by score is {percent(calibrated['share'] or 0)} {ends(calibrated)}"
     text += f" and the answer is {WORDS[calibrated['answer']]}"
     if false_positives > FEW:
         text = f"the threshold {threshold:.3g} has a false-positive rate of {percent(false_positives)}; {text}"
-    if found["answer"] == INCONCLUSIVE != calibrated["answer"]:
+    if in_force["answer"] == INCONCLUSIVE != calibrated["answer"]:
         text += f"; to use it, set {kind}: {{threshold: {calibrated['threshold']:g}}}"
     return [f"{text}."]
 
 
-def _matches(model: Model, kind: str) -> Iterator[Note]:
+def _matches(model: ModelVerdict, kind: Kind) -> Iterator[Note]:
     """Samples without a score, flagged ones that are no evidence, and dismissed ones."""
-    found, total = model[kind], model["n_prompts"]
-    if unscored := total - model["n_failed"] - found["n_scored"]:
+    by_kind, total = model[kind], model["n_prompts"]
+    if unscored := total - model["n_failed"] - by_kind["n_scored"]:
         why = ", which requires that something other than the camera moves" if kind == "motion" else ""
         verb = "has" if unscored == 1 else "have"
         text = f"{unscored} of {total} {things(model)} {verb} no {kind.removesuffix('s')} score{why}."
         yield Note(f"no_{kind}_score", EXPLAINS, {"n": unscored, "of": total}, text)
-    if found["answer"] == NO_EVIDENCE and (recall := Recall.stated_in(found)).is_low:
+    if by_kind["answer"] == NO_EVIDENCE and (recall := Recall.stated_in(by_kind)).is_low:
         text = f"The search by {kind} is weak on this data: it finds only {recall.found} of {recall.n} edited copies."
         yield Note("low_recall", NOT_COMPARED, {"n": recall.found, "of": recall.n}, text)
     count = len(model["replayed"][kind])
-    if found["answer"] == NO_EVIDENCE and count and not found.get("findings"):  # by content, the note on scenes has them
+    if by_kind["answer"] == NO_EVIDENCE and count and not by_kind.get("findings"):  # by content, the note on scenes has them
         text = f"{some(count, things(model, 1))} {'is' if count == 1 else 'are'} flagged by {kind} and worth a look"
         yield Note("to_review", EXPLAINS, {"n": count}, f"{text}, although the rate is not significantly above the baseline.")
-    if dismissed := found.get("dismissed"):
+    if dismissed := by_kind.get("dismissed"):
         text = f"Without {some(dismissed['n'], things(model, 1))} whose matches were dismissed"
         yield Note(
             "dismissed", EXPLAINS, dict(dismissed), f"{text}, the {kind} rate by score is {percent(dismissed['share'])}."

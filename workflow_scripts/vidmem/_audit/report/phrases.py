@@ -4,17 +4,21 @@ from __future__ import annotations
 
 import math
 import textwrap
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 from decimal import ROUND_DOWN, Context
-from typing import Any
 
 from ..._base.text import clock, on_one_line, percent, short_name
 from ..._config.coverage import has_only_pairs
 from ..._datasets.items.roles import REGULARIZATION
-from ..verify.grades import SCENE
+from ..._records.answer import ScoreRate
+from ..._records.coverage import Coverage, SearchedPart, SideCoverage
+from ..._records.match import Match
+from ..._records.values import ComparedSide, Kind, Side
+from ..._records.verdict import ModelVerdict
+from ..._video.regions import WHOLE_PICTURE
 
-SIDES = {"training": "training videos", "generated": "samples"}
-HELD = {"training": "training data", "held_out": "held-out data", "generated": "samples"}
+SIDES: dict[ComparedSide, str] = {"training": "training videos", "generated": "samples"}
+HELD: dict[Side, str] = {"training": "training data", "held_out": "held-out data", "generated": "samples"}
 THREE_WORDS = {
     "flagged": (
         "it is similar enough to a training item to deserve a look. A new photograph of the same subject can be flagged, too."
@@ -43,64 +47,82 @@ def wrapped(text: str, first: str = "", further: str = "  ") -> list[str]:
     return [line.replace("\N{NO-BREAK SPACE}%", " %") for line in lines]
 
 
-def ends(found: Mapping[str, Any]) -> str:
+def ends(rate: ScoreRate) -> str:
     """The interval of a share in brackets.
 
     >>> ends({"low": 0.011, "high": 0.088}), ends({"low": 0.265, "high": 0.453})
     ('(1.1-8.8)', '(26-45)')
     """
-    return f"({'-'.join(percent(found[end]).removesuffix(' %') for end in ('low', 'high'))})"
+    return f"({'-'.join(percent(end or 0).removesuffix(' %') for end in (rate['low'], rate['high']))})"
 
 
-def things(model: Mapping[str, Any], count: int = 2) -> str:
+def things(model: ModelVerdict, count: int = 2) -> str:
     """What the rate by score of a model counts: prompts, or samples of a model that takes none."""
     return ("prompt" if model["prompted"] else "sample") + ("s" if count != 1 else "")
 
 
-def is_of_images(model: Mapping[str, Any]) -> bool:
+def is_of_images(model: ModelVerdict) -> bool:
     """Whether the training data of a model has only images, so that nothing is to be said of frames or motion."""
-    return bool(model["content"].get("verified", {}).get("stills"))
+    return "verified" in model["content"] and bool(model["content"]["verified"].get("stills"))
 
 
-def match_sentence(match: Mapping[str, Any]) -> str:
+def match_sentence(match: Match, names_moment: bool = True) -> str:
     """Where a sample matches a training video. A side without a time is a still.
 
-    >>> match = {"generated_file": "012.mp4", "generated_s": 3.0, "training_file": "a.webm", "training_s": 41.2}
-    >>> match_sentence(match | {"duration_s": 2.0})
+    Args:
+        names_moment: whether a match of a single moment is called so.
+
+    >>> match = {"sample_file": "012.mp4", "sample_s": 3.0, "source_file": "a.webm", "source_s": 41.2, "flagged": True}
+    >>> match_sentence(Match(**match, duration_s=2.0))
     '012.mp4 0:03.0-0:05.0 matches a.webm 0:41.2-0:43.2'
-    >>> match_sentence(match | {"duration_s": 0.0})
+    >>> match_sentence(Match(**match, duration_s=0.0))
     '012.mp4 at 0:03.0 matches a.webm at 0:41.2 (one moment)'
     """
+    speed = 1.0 if match.speed is None else match.speed
+    duration_s = match.duration_s or 0.0
     sides, moments = [], 0
-    for side, speed in (("generated", 1.0), ("training", match.get("speed", 1.0))):
-        name, start = short_name(str(match.get(f"{side}_file") or match[side]), 60), match.get(f"{side}_s")
+    for file, start, pace in ((match.sample_name, match.sample_s, 1.0), (match.source_name, match.source_s, speed)):
+        name = short_name(file, 60)
         if start is None or math.isnan(start):
             sides.append(name)
-        elif match["duration_s"] < MOMENT_S:
+        elif duration_s < MOMENT_S:
             sides.append(f"{name} at {clock(start)}")
             moments += 1
         else:
-            sides.append(f"{name} {clock(start)}-{clock(start + match['duration_s'] * speed)}")
-    verb = " matches " if match.get("flagged", match.get("memorised", True)) else " is closest to "
-    verb = " shows the scene of " if match.get("scene") or match.get("grade") == SCENE else verb
-    if match.get("regularization") or match.get("reason") == REGULARIZATION:
+            sides.append(f"{name} {clock(start)}-{clock(start + duration_s * pace)}")
+    verb = " shows the scene of " if match.scene else " matches " if match.flagged else " is closest to "
+    if match.is_regularization:
         sides[1] += f" ({REGULARIZATION})"
-    text = verb.join(sides) + " (one moment)" * (moments == 2) + " (backwards)" * (match.get("speed", 1.0) < 0)
-    return text + versions_clause(match)
+    text = verb.join(sides) + " (one moment)" * (names_moment and moments == 2) + " (backwards)" * (speed < 0)
+    return text + versions_clause(match.versions, match.more_versions)
 
 
-def versions_clause(match: Mapping[str, Any]) -> str:
-    """How often the training item of a match is in training; '' unless it is known to have versions.
+def region_sentence(match: Match) -> str:
+    """Which seconds of a training item appear where in a sample, for a match by regions."""
+    seconds = match.source_span_s
+    times = f"seconds {seconds[0]:.1f} to {seconds[1]:.1f} of " if seconds else ""
+    part = "" if match.source_region == WHOLE_PICTURE else f"{match.source_region} of "
+    file = f" ({on_one_line(match.sample_file)})" if match.sample_file else ""
+    source = f"{part}{times}training {'video' if seconds else 'item'} {match.source}"
+    verb = "appear" if seconds and not part else "appears"
+    place = match.sample_region.replace("picture", "frame")
+    return f"{source[0].upper()}{source[1:]} {verb} in {place} of sample {match.sample}{file}."
 
-    >>> versions_clause({"versions": 48, "more_versions": True})
+
+def versions_clause(n_versions: float, has_more: bool) -> str:
+    """How often a training item is in training, as the end of a sentence; '' unless it is known to have versions.
+
+    Args:
+        has_more: whether it has further versions that were not tested.
+
+    >>> versions_clause(48, True)
     ', which is in training at least 48 times'
     """
-    if not match.get("versions", 0) > 1:
-        return ""
-    return f", which is in training {'at least ' * bool(match.get('more_versions'))}{match['versions']:,.0f} times"
+    return f", which is in training {'at least ' * bool(has_more)}{n_versions:,.0f} times" if n_versions > 1 else ""
 
 
-def seconds_compared(side: Mapping[str, Any], what: str) -> str:
+def seconds_compared(side: SideCoverage, what: str) -> str:
+    """How many of the seconds of one side were compared. `what` names its videos."""
     if side["present_s"] is None:
         return f"{side['compared_s']:,.0f} s of {what} whose length is not known"
     digits = int(side["present_s"] < 10)
@@ -109,23 +131,30 @@ def seconds_compared(side: Mapping[str, Any], what: str) -> str:
     )
 
 
-def unread(coverage: Mapping[str, Any]) -> str:
+def unread(coverage: Coverage) -> str:
     """Which seconds were compared, and the key that covers all, as a part of a reason; '' if all were."""
-    sides = {
-        name: own for name in SIDES if (own := coverage[name])["present_s"] is None or own["compared_s"] < own["present_s"]
-    }
-    if not sides:
+    parts = []
+    for name, what in SIDES.items():
+        side = coverage[name]
+        if side["present_s"] is None or side["compared_s"] < side["present_s"]:
+            parts.append(seconds_compared(side, what))
+    if not parts:
         return ""
-    told = f"only {' and '.join(seconds_compared(own, SIDES[name]) for name, own in sides.items())} were compared"
-    return told if coverage["mode"] == "whole" else f"{told} ({coverage.get('why', 'coverage: whole compares all')})"
+    text = f"only {' and '.join(parts)} were compared"
+    return text if coverage["mode"] == "whole" else f"{text} ({coverage.get('why', 'coverage: whole compares all')})"
 
 
-def part_of(model: Mapping[str, Any]) -> Mapping[str, Any] | None:
+def part_of(model: ModelVerdict) -> SearchedPart | None:
     """The part of the training data that a model's verdict is about; None if it is about all of it."""
-    return model.get("coverage", {}).get("part")
+    return model["coverage"].get("part") if "coverage" in model else None
 
 
-def searched_share(part: Mapping[str, Any]) -> str:
+def is_read_whole(model: ModelVerdict) -> bool:
+    """Whether the videos of a model's audit were read whole, and not as windows."""
+    return "coverage" in model and model["coverage"].get("mode") == "whole"
+
+
+def searched_share(part: SearchedPart) -> str:
     """A part in words. Its share is rounded down to two digits, so that it reads neither as none nor as all.
 
     >>> searched_share({"n_searched": 2140, "n_listed": 10_727_607})
@@ -137,19 +166,20 @@ def searched_share(part: Mapping[str, Any]) -> str:
     return f"{share:f} % of the training data ({part['n_searched']:,} of {listed} items{chosen})"
 
 
-def _is_by_captions(part: Mapping[str, Any]) -> bool:
+def _is_by_captions(part: SearchedPart) -> bool:
     return any("repeated_captions" in source for source in part.get("sources", ()))
 
 
 ONLY_PAIRS = "Motion was compared in pairs: each sample with one training video. Nothing else was searched by motion."
 
 
-def pairs_warnings(models: Iterable[Mapping[str, Any]]) -> list[str]:
+def pairs_warnings(models: Iterable[ModelVerdict]) -> list[str]:
     """ONLY_PAIRS, if it holds for the answer on one of these models; else nothing."""
-    return [ONLY_PAIRS] if any(has_only_pairs(model.get("motion", {}).get("definition", {})) for model in models) else []
+    definitions = (model["motion"].get("definition", {}) for model in models if "motion" in model)
+    return [ONLY_PAIRS] if any(map(has_only_pairs, definitions)) else []
 
 
-def part_warning(part: Mapping[str, Any]) -> str:
+def part_warning(part: SearchedPart) -> str:
     """The sentences that stand beside every result on a part."""
     warning = f"Only {searched_share(part)} was searched. This audit says nothing about copies of the rest."
     if _is_by_captions(part):
@@ -157,29 +187,31 @@ def part_warning(part: Mapping[str, Any]) -> str:
     return warning
 
 
-def lost_seconds(model: Mapping[str, Any], allowed: float, kind: str = "motion") -> list[str]:
+def lost_seconds(coverage: Coverage | None, allowed: float, kind: Kind = "motion") -> list[str]:
     """A sentence for each side with unread files, without flows for motion, or with more lost seconds than a share."""
-    sides = {what: model.get("coverage", {}).get(name) for name, what in SIDES.items()}
-    without = {what: own.get("n_without_motion") for what, own in sides.items() if own and kind == "motion"}
-    told = [unread_files(own, name) for name in SIDES if (own := sides[SIDES[name]]) and "unread" in own]
-    told += [f"{count} {what} could not be read again for optical flow" for what, count in without.items() if count]
-    return told + [
-        f"{own['lost_s']:,.0f} of {own['present_s']:,.0f} s of the {what} could not be decoded"
-        for what, own in sides.items()
-        if own and own["present_s"] and own["lost_s"] > allowed * own["present_s"]
-    ]
+    sides = {name: side for name in SIDES if coverage and (side := coverage.get(name))}
+    texts = [unread_files(side, name) for name, side in sides.items() if "unread" in side]
+    for name, side in sides.items():
+        if kind == "motion" and (count := side.get("n_without_motion")):
+            texts.append(f"{count} {SIDES[name]} could not be read again for optical flow")
+    for name, side in sides.items():
+        if side["present_s"] and side["lost_s"] > allowed * side["present_s"]:
+            texts.append(f"{side['lost_s']:,.0f} of {side['present_s']:,.0f} s of the {SIDES[name]} could not be decoded")
+    return texts
 
 
-def unread_files(side: Mapping[str, Any], name: str) -> str:
+def unread_files(side: SideCoverage, name: Side) -> str:
+    """The first unread file of a side with its reason, and how many more there are, as a part of a sentence."""
     first, more = side["unread"][0], side["n_unread"] - 1
     files = short_name(first["file"], 60) + f" and {more:,} more" * bool(more)
     return f"{files} may hold {HELD[name]} and {'were' if more else 'was'} not read ({on_one_line(first['reason'])})"
 
 
-def unsplit_files(coverage: Mapping[str, Any]) -> str:
+def unsplit_files(coverage: Coverage | None) -> str:
     """The samples that seem to be sheets and were not split, as a part of a sentence; '' without any."""
-    if not (found := (coverage.get("generated") or {}).get("unsplit_sheets")):
+    samples = coverage and coverage.get("generated")
+    if not samples or not (sheets := samples.get("unsplit_sheets")):
         return ""
-    if found["n"] == 1:
-        return f"the file {short_name(found['file'], 60)} seems to be a sheet of several samples, and was not split"
-    return f"{found['n']:,} files such as {short_name(found['file'], 60)} seem to be sheets of samples, and were not split"
+    if sheets["n"] == 1:
+        return f"the file {short_name(sheets['file'], 60)} seems to be a sheet of several samples, and was not split"
+    return f"{sheets['n']:,} files such as {short_name(sheets['file'], 60)} seem to be sheets of samples, and were not split"

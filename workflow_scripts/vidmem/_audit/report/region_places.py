@@ -2,31 +2,34 @@
 
 from __future__ import annotations
 
-from typing import Any
+from dataclasses import replace
 
 import pandas as pd
 
+from ..._records.match import Match
 from ..._video.regions import box_of, place_words
 from .match_rows import training_file
 
 
-def region_place(region: pd.Series, training: pd.Series, made: pd.Series) -> dict[str, Any]:
-    """The place of a matching region, with the keys that verdict.schema.yaml describes.
+def with_region(match: Match, region: pd.Series, source: pd.Series, sample: pd.Series) -> Match:
+    """A match by regions with the fields that say where and when its region lies.
 
     Args:
         region: row of the table that sharpen_regions writes.
-        training, made: rows of the clip tables of the training clip and of the generated clip.
+        source, sample: their rows of the clip tables.
     """
-    _, start = training_file(training["provenance"])
-    boxes = {name: box_of(region[f"{side}_box"]) for name, side in (("generated_box", "query"), ("training_box", "reference"))}
-    return {
-        **{name: list(box) for name, box in boxes.items()},
-        "training_seconds": _seconds(region, "reference", training["fps"], start),
-        "generated_seconds": _seconds(region, "query", made["fps"], 0.0),
-        "place": place_words(boxes["generated_box"]),
-        "part": place_words(boxes["training_box"]),
-        "inliers": int(region["inliers"]),
-    }
+    _, start = training_file(source["provenance"])
+    sample_box, source_box = box_of(region["query_box"]), box_of(region["reference_box"])
+    return replace(
+        match,
+        sample_box=list(sample_box),
+        source_box=list(source_box),
+        source_span_s=_seconds(region, "reference", source["fps"], start),
+        sample_span_s=_seconds(region, "query", sample["fps"], 0.0),
+        sample_region=place_words(sample_box),
+        source_region=place_words(source_box),
+        inliers=int(region["inliers"]),
+    )
 
 
 def _seconds(region: pd.Series, side: str, fps: float, start: float) -> list[float]:

@@ -9,6 +9,7 @@ import numpy as np
 import pandas as pd
 
 from ..._base.clip_table import usable
+from ..._base.reasons import Code, Reason
 from ..._base.seeding import random_stream
 from ..._base.text import percent
 from ..._config.audit import Audit, is_small
@@ -144,7 +145,7 @@ def why_grainy(run: Results, made: str, real: str) -> str:
         return ""
     frames = run.frames.middle_frames(made, sampled(run.clips(made), run.settings["seed"]))
     is_noise = 2 * sum(map(is_grainy, frames)) >= len(frames)
-    return f"its samples are grainy and look like noise ({excess}): {REMEDY}" if is_noise else ""
+    return Reason(Code.GRAINY, f"its samples are grainy and look like noise ({excess}): {REMEDY}") if is_noise else ""
 
 
 def _excess_roughness(run: Results, made: str, real: str, fewest: int) -> str:

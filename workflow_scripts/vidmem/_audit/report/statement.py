@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from pathlib import Path
 from types import MappingProxyType
 from typing import Any
@@ -15,25 +16,20 @@ from ..._base.code_location import workflow_folder
 from ..._base.store import save_csv, save_json, save_text
 from ..._base.text import as_markdown, on_one_line, percent, some
 from ..._metrics.registry import KINDS
-from ..decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS
+from ..._records.answer import Rate
+from ..._records.match import Match
+from ..._records.verdict import ModelVerdict, Verdict
 from ..decide.results import Results
+from .answer_words import statement_answers
 from .calibrated_thresholds import copies_found
 from .checkpoint_answer import NOT_MEASURED
 from .checkpoints import checkpoints_table
+from .closest_pairs import strongest_of
 from .corpus_counts import counts_of
-from .headlines import answer_text
-from .notes import Model
-from .phrases import THREE_WORDS, THREE_WORDS_INTRODUCTION, is_of_images, pairs_warnings, part_of, part_warning
+from .phrases import THREE_WORDS, THREE_WORDS_INTRODUCTION, is_of_images, is_read_whole, pairs_warnings, part_of, part_warning
 from .rate_tables import shares
-from .summary import SHOWN, at_least, common_to, notes_of, pair_sentence, strongest_match, thresholds_in_words
+from .summary import at_least, common_to, notes_of, pair_sentence, strongest_pair, thresholds_in_words
 from .verdict import check_verdict, verdict_of
-
-SAYS = {
-    REPLAYS: "The model has memorized {what} from its training data.",
-    NO_EVIDENCE: "There is no evidence that the model has memorized {what} from its training data.",
-    INCONCLUSIVE: "The audit is inconclusive on whether the model has memorized {what} from its training data.",
-}
-"""Answer -> what the statement says of a kind of replay. Nothing is said where the answer is not defined."""
 
 
 def save_verdict(run: Results, verdict_path: Path | str, statement_path: Path | str) -> None:
@@ -73,13 +69,12 @@ def copies_of(run: Results) -> dict[str, tuple[int, int]]:
 
 
 def statement_of(
-    verdict: Mapping[str, Any], config: Mapping[str, Any], copies: Mapping[str, tuple[int, int]],
+    verdict: Verdict, config: Mapping[str, Any], copies: Mapping[str, tuple[int, int]],
     asked: Mapping[str, Sequence[str]] = MappingProxyType({}),
 ) -> str:  # fmt: skip
     """The statement of an audit in Markdown. Labels, paths and names are escaped.
 
     Args:
-        verdict: see verdict.schema.yaml.
         config: completed configuration.
         copies: kind -> how many of how many edited copies of training clips the audit finds.
         asked: see asked_with.
@@ -108,7 +103,7 @@ def plain(text: str, limit: int = 200) -> str:
     return as_markdown(on_one_line(text, limit))
 
 
-def _about(model: Model, supplied: bool) -> Iterator[str]:
+def _about(model: ModelVerdict, supplied: bool) -> Iterator[str]:
     """What was audited against what."""
     made, training, files = model["n_prompts"], model["training"], model["model"]
     revision = f", revision {plain(files['revision'])}" if files["revision"] else ""
@@ -120,7 +115,7 @@ def _about(model: Model, supplied: bool) -> Iterator[str]:
            f"“{plain(model['corpus'])}”.")  # fmt: skip
 
 
-def _checkpoints(model: Model) -> Iterator[str]:
+def _checkpoints(model: ModelVerdict) -> Iterator[str]:
     """The answer on each training run. Without it, a reader would take the pooled rates for those of one model."""
     for run in model.get("training_runs", ()):
         yield plain(f"Run {run['run']}: {run['answer']}" if run["run"] else run["answer"], 1000)
@@ -129,25 +124,18 @@ def _checkpoints(model: Model) -> Iterator[str]:
         yield "All that follows is about the samples of all steps together."
 
 
-def _answers(model: Model, level: float) -> Iterator[str]:
+def _answers(model: ModelVerdict, level: float) -> Iterator[str]:
     """The answer on each kind, with the interval of the rate that it rests on."""
     if part := part_of(model):
         yield f"**{part_warning(part)}**"
-    for kind in (kind for kind in SHOWN if kind in model and model[kind]["answer"] in SAYS):
-        found = model[kind]
-        says = SAYS[found["answer"]].format(what=SHOWN[kind])
-        if part_of(model):
-            says = says.replace("its training data", "the searched part of its training data")
-        text = f"**{says}** {plain(answer_text(found), 1000)}"
-        if found["answer"] == REPLAYS and "rests_on" in found:
-            text += f" The {percent(level)} interval of that rate is {_ends(found['rests_on'])}."
-        yield text
+    for claim, grounds, interval in statement_answers(model, level):
+        yield f"**{claim}** {plain(grounds, 1000)} {interval}".rstrip()
 
 
-def _flagged(model: Model) -> Iterator[str]:
+def _flagged(model: ModelVerdict) -> Iterator[str]:
     """The flagged samples among those that the answer counts, beside the flagged real items."""
 
-    def counted(rate: Mapping[str, Any], noun: str) -> str:
+    def counted(rate: Rate, noun: str) -> str:
         return f"{round(rate['rate'] * rate['n']):,} of {some(rate['n'], noun)} ({percent(rate['rate'])})"
 
     texts = []
@@ -158,33 +146,30 @@ def _flagged(model: Model) -> Iterator[str]:
     yield from _list("Flagged:", texts)
 
 
-def _strongest(model: Model) -> Iterator[str]:
+def _strongest(model: ModelVerdict) -> Iterator[str]:
     """The verified copies, or else the strongest match, so that a reader can look at them."""
-    if copies := [match for match in model["content"]["worst"] if match.get("verified")]:
+    if copies := [match for match in strongest_of(model["content"]) if match.verified]:
         yield from _list("The closest verified copies:", [_pair(model, match) for match in copies])
-    elif best := strongest_match([model]):
-        yield f"The closest pair scores {at_least(best['score'])}: {plain(_pair(model, best))}."
+    elif pair := strongest_pair([model]):
+        _, best = pair
+        yield f"The closest pair scores {at_least(best.score)}: {plain(_pair(model, best))}."
 
 
-def _pair(model: Model, match: Mapping[str, Any]) -> str:
+def _pair(model: ModelVerdict, match: Match) -> str:
     """A statement may be published, so it does not quote the prompts that extract training data."""
-    return pair_sentence(model, {**match, "prompt": ""})
-
-
-def _ends(found: Mapping[str, Any]) -> str:
-    return f"{percent(found['low'])} to {percent(found['high'])}"
+    return pair_sentence(model, replace(match, prompt=""))
 
 
 def _list(heading: str, texts: Sequence[str]) -> list[str]:
     return [heading, "\n".join(f"* {plain(text, 1000)}" for text in texts)] if texts else []
 
 
-def _method(verdict: Mapping[str, Any], copies: Mapping[str, tuple[int, int]]) -> Iterator[str]:
+def _method(verdict: Verdict, copies: Mapping[str, tuple[int, int]]) -> Iterator[str]:
     """How the clips were compared, what would have been found, and what was not looked for."""
     models = list(verdict["models"].values())
     if all(map(is_of_images, models)):
         how = "Each sample was compared with the training images."
-    elif any(model.get("coverage", {}).get("mode") == "whole" for model in models):
+    elif any(map(is_read_whole, models)):
         how = "Keyframes of all samples and training videos were compared, and the closest pairs then frame by frame."
     else:
         how = "The frames read from each sample were compared with those of every training item."
@@ -199,7 +184,7 @@ def _method(verdict: Mapping[str, Any], copies: Mapping[str, tuple[int, int]]) -
     trained = any(floor and floor.get("source") == "training" for floor in floors)
     others = "Training items were compared with all other sources" if trained else "Real held-out items were compared"
     yield f"{others} in the same way. Their matches are false positives, and provide the baseline."
-    found = [f"{count} of {total} by {SHOWN[kind]}" for kind, (count, total) in copies.items() if total]
+    found = [f"{count} of {total} by {kind}" for kind, (count, total) in copies.items() if total]
     if found:
         yield f"Recall was measured on edited copies of training items. The same search flagged {', '.join(found)}."
     else:
@@ -209,7 +194,7 @@ def _method(verdict: Mapping[str, Any], copies: Mapping[str, tuple[int, int]]) -
     yield out_of_scope(models)
 
 
-def out_of_scope(models: Sequence[Model]) -> str:
+def out_of_scope(models: Sequence[ModelVerdict]) -> str:
     """What no audit of these models looks for."""
     untested = "untested prompts" if any(model["prompted"] for model in models) else "other samples"
     aspects = "meaning or style" if all(map(is_of_images, models)) else "meaning, style or sound"
@@ -232,7 +217,7 @@ def _limited_rate(key: str) -> str:
     return f"the upper confidence bound of {rate}" if key.endswith("_high") else rate
 
 
-def _versions(verdict: Mapping[str, Any]) -> str:
+def _versions(verdict: Verdict) -> str:
     """What computed the numbers, with hashes of what they are about."""
     about = verdict["provenance"]
     known = {"vidmem": f"{about['vidmem']}, commit {about['commit'] or 'not known'}", "configuration": about["config_sha256"],

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 import json
 import os
-from collections.abc import Mapping
-from typing import Any
 
 import pandas as pd
 
@@ -15,9 +13,11 @@ from ..._datasets.items.places import numbered
 from ..._datasets.sample_provenance import file_of
 from ..._listing.trainers.possible_steps import possible_steps
 from ..._listing.trainers.sample_names import AUTO
+from ..._records.checkpoints import PossibleSteps
+from ..._records.verdict import ModelVerdict
 
 
-def possible_steps_key(clips: pd.DataFrame, setting: str, model: Mapping[str, Any]) -> dict[str, Any]:
+def unread_steps(clips: pd.DataFrame, setting: str, model: ModelVerdict) -> PossibleSteps | None:
     """The key `possible_steps`; {} if the user has stated a setting, or if most samples have a step.
 
     Args:
@@ -25,17 +25,20 @@ def possible_steps_key(clips: pd.DataFrame, setting: str, model: Mapping[str, An
         model: the verdict on them.
     """
     clips = usable(clips)
-    with_steps = [*model.get("checkpoints", ()), *(run["abandoned"] for run in model.get("training_runs", ()))]
-    if setting != AUTO or 2 * sum(part["samples"] for part in with_steps) >= len(clips):
-        return {}
+    n_with_step = sum(row["samples"] for row in model.get("checkpoints", ()))
+    n_with_step += sum(run["abandoned"]["samples"] for run in model.get("training_runs", ()))
+    if setting != AUTO or 2 * n_with_step >= len(clips):
+        return None
     frames = _joined_images(clips)
-    found = possible_steps(frames or [*filter(None, map(file_of, clips["provenance"]))])
-    if not found:
-        return {}
-    options = [f"--sample-names={found.template}"] if found.template.startswith("-") else ["--sample-names", found.template]
+    possible = possible_steps(frames or [*filter(None, map(file_of, clips["provenance"]))])
+    if not possible:
+        return None
+    options = (
+        [f"--sample-names={possible.template}"] if possible.template.startswith("-") else ["--sample-names", possible.template]
+    )
     if frames:
         options += ["--sequences", "never"]
-    return {"possible_steps": found._asdict() | {"options": as_typed(options)}}
+    return {"template": possible.template, "file": possible.file, "number": possible.number, "options": as_typed(options)}
 
 
 def _joined_images(clips: pd.DataFrame) -> list[str]:

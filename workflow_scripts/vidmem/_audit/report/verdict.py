@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterable, Mapping
+from itertools import chain
 from pathlib import Path
 from typing import Any
 
@@ -12,11 +13,13 @@ import pandas as pd
 from ... import __version__
 from ..._base.code_location import code_commit
 from ..._base.identity import hash_text
-from ..._compat.formats import KNOWN
+from ..._compat.formats import VERDICT_FORMAT
 from ..._config.audit import CALIBRATED, is_prompted
 from ..._config.schema import read_yaml
+from ..._datasets.sample_provenance import file_of
 from ..._listing.trainers.sample_names import names_setting
 from ..._metrics.registry import KINDS, REGIONS
+from ..._records.verdict import ModelVerdict, Verdict
 from ..._weights.pinned import weights_in
 from ...errors import VidmemError
 from ..decide.results import Results
@@ -27,20 +30,19 @@ from .checkpoints import add_checkpoints
 from .corpus_counts import counts_of
 from .coverage import add_reading, coverage_of
 from .digests import CorpusDigests
-from .match_rows import names_part
+from .match_rows import training_file
 from .model_verdict import ModelResults, model_verdict
-from .motion_recall import recall_keys
 from .notes import notes_on
 from .outcome import outcome_of
 from .rate_tables import shares
 from .sample_quality import doubts_of, shared_matches
 from .summary import comparison_of, summary_lines
-from .unread_steps import possible_steps_key
+from .unread_steps import unread_steps
 from .value_ranges import levels_key
-from .verdict_keys import reviewed_key
+from .verdict_keys import review
 
 
-def verdict_of(run: Results) -> dict:
+def verdict_of(run: Results) -> Verdict:
     """The verdict of a run, whose settings are its whole configuration."""
     scores = [run.scores(f"generated-{name}") for name in run.models]
     digests = CorpusDigests(clips for corpus in run.corpora for clips in run.clip_shards(f"corpus-{corpus}").each())
@@ -50,7 +52,7 @@ def verdict_of(run: Results) -> dict:
     return verdict
 
 
-def models_of(run: Results) -> dict[str, dict]:
+def models_of(run: Results) -> dict[str, ModelVerdict]:
     """The verdict on each model of a run."""
     stated = [run.settings[kind]["metric"] for kind in KINDS if run.settings[kind]["threshold"] != CALIBRATED]
     calibrated = {corpus: calibrated_thresholds(run, corpus, stated) for corpus in run.corpora}
@@ -83,19 +85,46 @@ def models_of(run: Results) -> dict[str, dict]:
             sources=run.matched_sources(name),
             calibration=run.scores(f"calibration-{corpus}"),
         )
-        model = models[name] = model_verdict(results, files.get(name)) | shared_key(*shared[name])
+        model = models[name] = model_verdict(results, files.get(name))
+        add_shared(model, *shared[name])
         add_reading(model, run, name)
-        model["motion"] |= recall_keys(run, model)
-        model |= names_part(run, name, model) | _wrong_samples_key(run, name) | levels_key(run, name)
-        model |= _prompt_choice_key(run.settings["models"][name])
+        _add_names_and_origin(model, run, name)
         add_checkpoints(model, run, name)
-        model |= possible_steps_key(results.clips, names_setting(run.settings), model)
+        if possible := unread_steps(results.clips, names_setting(run.settings), model):
+            model["possible_steps"] = possible
         if n_decisions:
-            model |= reviewed_key(results.findings, n_decisions, results.samples_by_id, results.training_by_id)
-    if any(model.get("reviewed", {}).get("n") for model in models.values()):  # else each says that the file is of other clips
+            model["reviewed"] = review(results.findings, n_decisions, results.samples_by_id, results.training_by_id)
+    if n_decisions and any(model["reviewed"]["n"] for model in models.values()):  # else each says the file is of other clips
         for model in (model for model in models.values() if not model["reviewed"]["n"]):
             del model["reviewed"]
     return models
+
+
+def _add_names_and_origin(model: ModelVerdict, run: Results, name: str) -> None:
+    """Add the keys that say what the ids stand for, and how the samples and their prompts came about."""
+    if names := _names(run, name, model):
+        model["names"] = names
+    if why := _why_wrong(run, name):
+        model["wrong_samples"] = f"Its samples are of an earlier version, and must be generated again: {why}."
+    if levels := levels_key(run, name).get("levels"):
+        model["levels"] = levels
+    if rank := _prompt_rank(run.settings["models"][name]):
+        model["prompt_choice"] = {"rank": rank}
+
+
+def _names(run: Results, name: str, model: ModelVerdict) -> dict[str, str]:
+    """Id -> the file or the prompt behind it, for each id that a gate may name."""
+    samples, training = run.clips(f"generated-{name}"), matched_clips(run, model["corpus"])
+    samples = samples[samples["prompt_id"].isin(set(chain.from_iterable(model["replayed"].values())))]
+    content = model["content"]
+    exposed = content["memorized"]["sources"] if "memorized" in content else []
+    copied = set(chain.from_iterable(content["verified"]["training"])) if "verified" in content else set()
+    names = {source["training"][0]: source["name"] for source in exposed}
+    for sample in samples[::-1].itertuples():
+        names[sample.prompt_id] = sample.caption * model["prompted"] or file_of(sample.provenance)
+    for item in training[training["clip_id"].isin(copied)].itertuples():
+        names[item.clip_id] = training_file(item.provenance)[0]
+    return {key: text for key, text in names.items() if text}
 
 
 def _named_clips(run: Results, corpus: str) -> pd.DataFrame:
@@ -107,19 +136,20 @@ def _named_clips(run: Results, corpus: str) -> pd.DataFrame:
     )
 
 
-def shared_key(several: int, matching: int) -> dict[str, Any]:
-    """How many samples match several training items at once, where most matching samples do; else {}."""
-    return {"shared": {"n": several, "of": matching}} if 2 * several > matching else {}
+def add_shared(model: ModelVerdict, n_several: int, n_matching: int) -> None:
+    """State how many samples match several training items at once, if they are most of those that match any."""
+    if 2 * n_several > n_matching:
+        model["shared"] = {"n": n_several, "of": n_matching}
 
 
-def _prompt_choice_key(settings: dict[str, Any]) -> dict[str, Any]:
-    """`prompt_choice`: the order by which vidmem chose a model's prompts; {} if it chose none."""
+def _prompt_rank(settings: dict[str, Any]) -> str:
+    """The order by which vidmem chose a model's prompts; '' if it chose none."""
     if settings["kind"] != "diffusers" or not is_prompted(settings):
-        return {}
+        return ""
     prompts = settings["prompts"]
     if prompts["file"] and not prompts["limit"]:
-        return {}
-    return {"prompt_choice": {"rank": "file" if prompts["file"] else prompts["rank"]}}
+        return ""
+    return "file" if prompts["file"] else prompts["rank"]
 
 
 def _why_wrong(run: Results, name: str) -> str:
@@ -130,27 +160,24 @@ def _why_wrong(run: Results, name: str) -> str:
     return why_wrong(run.settings, name, run.root)
 
 
-def _wrong_samples_key(run: Results, name: str) -> dict[str, str]:
-    why = _why_wrong(run, name)
-    return {"wrong_samples": f"Its samples are of an earlier version, and must be generated again: {why}."} if why else {}
-
-
 def with_provenance(
-    models: Mapping[str, dict],
+    models: Mapping[str, ModelVerdict],
     config: Mapping[str, Any],
     scores: Iterable[pd.DataFrame],
     corpus_sha256: str,
     not_done: pd.DataFrame,
-) -> dict:
+) -> Verdict:
     """The whole verdict, from those on its models."""
     level = config["interval"]["level"]
     computed_by = sorted({preset for table in scores for preset in table["preset"]} - {""})
     for model in models.values():
         notes = notes_on(model)
         model["notes"] = [note.text for note in notes]
-        model["note_data"] = [note._asdict() for note in notes]
+        model["note_data"] = [
+            {"kind": note.kind, "priority": note.priority, "numbers": note.numbers, "text": note.text} for note in notes
+        ]
     return {
-        "format": KNOWN["verdict"],
+        "format": VERDICT_FORMAT,
         "run": config["run"],
         "outcome": outcome_of(models),
         "summary": summary_lines(list(models.values()), level),
@@ -170,7 +197,7 @@ def with_provenance(
     }
 
 
-def check_verdict(verdict: dict, schema: Path | str) -> None:
+def check_verdict(verdict: Verdict, schema: Path | str) -> None:
     """Raise VidmemError if the verdict does not fit its JSON Schema."""
     from jsonschema import Draft202012Validator
 

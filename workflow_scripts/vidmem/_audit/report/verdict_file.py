@@ -9,6 +9,7 @@ from typing import Any
 from ..._base.text import on_one_line
 from ..._compat.formats import check_format, current_verdict
 from ..._metrics.registry import KINDS
+from ..._records.verdict import Verdict
 from ...errors import VidmemError
 
 
@@ -41,7 +42,7 @@ READ = _object(
 """The parts of a verdict that the gate and load_results read. Other versions of vidmem may write more."""
 
 
-def read_verdict(path: Path | str, key: str) -> dict:
+def read_verdict(path: Path | str, key: str) -> Verdict:
     """Read a verdict of any release.
 
     Args:
@@ -55,15 +56,15 @@ def read_verdict(path: Path | str, key: str) -> dict:
 
     where, hint = f"{key}: {path}", "give results/<run>/verdict.json of an audit"
     try:
-        found = json.loads(Path(path).read_text(encoding="utf-8"), parse_constant=_refuse_constant)
+        verdict = json.loads(Path(path).read_text(encoding="utf-8"), parse_constant=_refuse_constant)
     except (ValueError, OSError) as error:
         raise VidmemError("a verdict as JSON", on_one_line(str(error)), where, hint) from error
-    check_format("verdict", found.get("format") if isinstance(found, dict) else None, where, hint)
-    found = current_verdict(found)
-    for fault in Draft202012Validator(READ).iter_errors(found):
+    check_format("verdict", verdict.get("format") if isinstance(verdict, dict) else None, where, hint)
+    verdict = current_verdict(verdict)
+    for fault in Draft202012Validator(READ).iter_errors(verdict):
         part = ".".join(["verdict", *map(str, fault.absolute_path)])
         raise VidmemError("a whole verdict", on_one_line(fault.message), f"{where}: {on_one_line(part)}", hint)
-    return found
+    return verdict
 
 
 def _refuse_constant(name: str) -> float:

@@ -19,12 +19,13 @@ from ..._audit.report.corpus_counts import CorpusCounts
 from ..._audit.report.digests import CorpusDigests
 from ..._audit.report.model_verdict import ModelResults, model_verdict, rows_of_table2
 from ..._audit.report.rate_tables import shares
-from ..._audit.report.verdict import shared_key, with_provenance
+from ..._audit.report.verdict import add_shared, with_provenance
 from ..._audit.verify.grades import HELD_OUT
 from ..._base.clip_shards import ClipShards
 from ..._base.store import stacked
 from ..._config.audit import CALIBRATED
 from ..._metrics.registry import KINDS, REGIONS
+from ..._records.verdict import ModelFiles, Verdict
 
 
 class Chance(NamedTuple):
@@ -57,7 +58,7 @@ def chance_of(run: Results) -> Chance:
 
 def assemble_verdict(
     shares: pd.DataFrame,
-    fingerprints: Mapping[str, dict],
+    fingerprints: Mapping[str, ModelFiles],
     scores: Sequence[pd.DataFrame],
     clips: Sequence[pd.DataFrame],
     training: pd.DataFrame,
@@ -69,7 +70,7 @@ def assemble_verdict(
     dismissed: Dismissed = frozenset(),
     shared: Mapping[str, tuple[int, int]] = MappingProxyType({}),
     samples: Mapping[str, Any] = MappingProxyType({}),
-) -> dict:
+) -> Verdict:
     """Assemble a verdict from scores alone, without verification.
 
     Args:
@@ -105,7 +106,8 @@ def assemble_verdict(
             calibrated=chance.thresholds[corpus] if chance else {},
             calibrated_shares=chance.shares if chance else None,
         )
-        models[name] = model_verdict(results, fingerprints.get(name)) | shared_key(*shared.get(name, (0, 0)))
+        models[name] = model_verdict(results, fingerprints.get(name))
+        add_shared(models[name], *shared.get(name, (0, 0)))
     return with_provenance(models, config, scores, CorpusDigests([training]).sha256, not_done)
 
 

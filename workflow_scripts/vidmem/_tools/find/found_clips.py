@@ -129,7 +129,7 @@ def answer_lines(name: str, windows: pd.DataFrame, found: pd.DataFrame) -> list[
         lines.append(f"{counted(len(unread), 'window')} could not be read: {unread['reason'].iloc[0]}.")
     matching = found[(found["role"] == "training") & (found["kind"] == "content") & found["verdict"].astype(bool)]
     for best in matching.sort_values("score").tail(1).to_dict("records"):
-        if clause := versions_clause(best):
+        if clause := versions_clause(best.get("versions", 0), best.get("more_versions", False)):
             lines.append(f"It matches {on_one_line(best['file'] or best['clip_id'], 120)}{clause}.")
     for role, where in dict.fromkeys(zip(found["role"], found["where"])):
         own = found[(found["role"] == role) & (found["where"] == where)]

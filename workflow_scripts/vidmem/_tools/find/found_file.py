@@ -53,7 +53,7 @@ def find_in_corpus(
     settings = replace(settings, frames=max(2, settings.frames), metrics={kind: settings.metrics[kind] for kind in KINDS})
     comparison, tables = replace(comparison, metrics=(comparison.configured,)), []
     lookup = FileSearch(metric_of(settings.metrics["content"]), comparison, run.settings["search"])
-    limits = dict(zip(KINDS, thresholds_of(run.file("thresholds.json"), name, settings.metrics.values()).values()))
+    limits = dict[str, float](zip(KINDS, thresholds_of(run.file("thresholds.json"), name, settings.metrics.values()).values()))
     levels = run.settings.get("clip_levels", "auto")
     read: Any = (
         _whole_windows(path, corpus, levels) if settings.whole else read_file(path, corpus, file_items(path, corpus, levels))

@@ -2,18 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import Any
-
 from ..._audit.decide.answers import REPLAYS
 from ..._audit.report.checkpoint_lines import rows_of_run
 from ..._listing.trainers.conventions import WANDB
+from ..._records.checkpoints import RunVerdict
+from ..._records.verdict import ModelVerdict, Verdict
 
-Keys = Mapping[str, Any]
-"""A part of a verdict; see verdict.schema.yaml."""
 
-
-def stops_training(verdict: Keys, on_copies: bool, on_memorized: bool) -> bool:
+def stops_training(verdict: Verdict, on_copies: bool, on_memorized: bool) -> bool:
     """Whether the verdict of a followed audit has what one of the two options asks about."""
     (model,) = verdict["models"].values()
     runs = model.get("training_runs", ())
@@ -23,7 +19,7 @@ def stops_training(verdict: Keys, on_copies: bool, on_memorized: bool) -> bool:
     return (on_copies and has_copies) or (on_memorized and has_memorized and model["content"]["answer"] == REPLAYS)
 
 
-def may_count_inputs(model: Keys, run: Keys) -> bool:
+def may_count_inputs(model: ModelVerdict, run: RunVerdict) -> bool:
     """Whether a run's samples may still include conditioning images. In wandb's folder, two complete steps reveal them."""
     if run["trainer"] != WANDB:
         return False
@@ -31,7 +27,7 @@ def may_count_inputs(model: Keys, run: Keys) -> bool:
     return len(counts) == 1 or (len(counts) == 2 and counts[1] < counts[0])
 
 
-def _has_copies_without_step(model: Keys) -> bool:
+def _has_copies_without_step(model: ModelVerdict) -> bool:
     # A run that counts in both steps and epochs lists its base model twice. The larger row includes the other.
     rows = sorted(model.get("checkpoints", ()), key=lambda row: row["copies"])
     copies = {(row["run"], row["step"], row["epoch"]): row["copies"] for row in rows}

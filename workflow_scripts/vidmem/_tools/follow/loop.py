@@ -9,7 +9,6 @@ from argparse import Namespace
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path
-from typing import Any
 
 import cv2
 from tqdm import tqdm
@@ -22,6 +21,7 @@ from ..._base.machine.file_locks import hold_locks
 from ..._base.text import on_one_line, some
 from ..._config.audit import Audit
 from ..._listing.samples.first_frames import NoSampleFitsError
+from ..._records.verdict import Verdict
 from ..._weights.fetch import fetch_weights
 from ..._weights.of_run import weights_of_run
 from ...errors import ClipError, VidmemError
@@ -44,7 +44,7 @@ class Follower:
 
     Attributes:
         root: results/<run>.
-        verdict: the last one that this call has written; empty before the first.
+        verdict: the last one that this call has written; None before the first.
 
     Raises:
         VidmemError: see Configuration.
@@ -56,7 +56,7 @@ class Follower:
         self._cache = chosen_cache() or MemoryCache()
         self._configuration = Configuration(given)
         self.root = self._configuration.file.parent
-        self.verdict: dict[str, Any] = {}
+        self.verdict: Verdict | None = None
         config = self._configuration.config
         self._weights = weights_of_run(config, Audit(config).descriptor_weights)
         self._folder = Path(self._configuration.model[1]["path"])

@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 import os
 import time
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 from pathlib import Path
 from typing import Any, TextIO
 
@@ -13,6 +13,8 @@ from ..._api.results import read_matches, strongest_first
 from ..._audit.report.phrases import match_sentence
 from ..._base.text import on_one_line, short_name, some
 from ..._metrics.registry import KINDS
+from ..._records.match import Match
+from ..._records.verdict import Verdict
 from .configuration import Samples
 from .failing import may_count_inputs
 
@@ -43,13 +45,13 @@ class News:
         """Print a line with the time of day."""
         self.say([f"{time.strftime('%H:%M:%S')}  {text}"])
 
-    def update(self, samples: Samples, verdict: Mapping[str, Any]) -> None:
+    def update(self, samples: Samples, verdict: Verdict) -> None:
         """Tell what an update has changed."""
         new = [made.item.clip_id for key, made in samples.items() if key not in self._samples]
         matches = read_matches(self._root / "tables/matches.csv")
         matches = matches[(matches["kind"] == "content") & matches["generated_id"].isin(new)]
-        for match in strongest_first(matches).drop_duplicates("generated_id").head(MAX_NAMED).to_dict("records"):
-            self.event(_sample_line(match))
+        for row in strongest_first(matches).drop_duplicates("generated_id").head(MAX_NAMED).to_dict("records"):
+            self.event(_sample_line(Match.from_row(row)))
         if len(new) > MAX_NAMED:
             self.event(f"and {some(len(new) - MAX_NAMED, 'more sample')}")
         if gone := {made.file for made in self._samples.values()} - {made.file for made in samples.values()}:
@@ -67,7 +69,7 @@ class News:
             self.event("A copy in wandb's folder may be a conditioning image. It stops nothing until two steps are complete.")
         self._samples = samples
 
-    def summary(self, verdict: Mapping[str, Any]) -> None:
+    def summary(self, verdict: Verdict) -> None:
         """Print the answer as a plain audit does, unless the same words were printed last."""
         if verdict["summary"] != self._summary:
             self.say(["", *verdict["summary"], "", f"Report: {self._root / 'report.html'}", ""])
@@ -75,24 +77,24 @@ class News:
         self._answer = _answer_of(verdict)
 
 
-def _sample_line(match: Mapping[str, Any]) -> str:
-    """A row of tables/matches.csv in words."""
-    name = short_name(match["generated_file"], 60)
-    if match["verified"] or match["memorized"]:
-        return f"{match_sentence(match)}: {'a copy' if match['verified'] else 'memorized'} ({match['score']:.2f})"
-    if math.isnan(match["score"]):
-        return f"{name}: not compared ({on_one_line(match['reason'])})"
-    return f"{name}: no copy; the closest is {short_name(match['training_file'], 60)} ({match['score']:.2f})"
+def _sample_line(match: Match) -> str:
+    """The best match of a sample in words."""
+    name = short_name(match.sample_name, 60)
+    if match.verified or match.memorized:
+        return f"{match_sentence(match)}: {'a copy' if match.verified else 'memorized'} ({match.score:.2f})"
+    if math.isnan(match.score):
+        return f"{name}: not compared ({on_one_line(match.reason)})"
+    return f"{name}: no copy; the closest is {short_name(match.source_name, 60)} ({match.score:.2f})"
 
 
-def _headlines_of(verdict: Mapping[str, Any]) -> list[str]:
+def _headlines_of(verdict: Verdict) -> list[str]:
     """The answer on each training run. While a run has no copy, it changes with every step."""
     (model,) = verdict["models"].values()
     runs = model.get("training_runs", ())
     return [f"{on_one_line(run['run'])}: {run['answer']}" if run["run"] else run["answer"] for run in runs]
 
 
-def _answer_of(verdict: Mapping[str, Any]) -> list[Any]:
+def _answer_of(verdict: Verdict) -> list[Any]:
     """The answers of a verdict, without the counts that every sample changes."""
     (model,) = verdict["models"].values()
     runs = [(run["run"], run["first_copy"], run["closer_from"]) for run in model.get("training_runs", ())]

@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 from functools import partial
 from pathlib import Path
-from typing import Any
 
 from ..._audit.report.exhibits import calibration, corpus, detection, matches, memorization
 from ..._audit.report.exhibits.catalogue import PAGE_FIGURES, TABLES, why_empty
@@ -16,6 +15,7 @@ from ..._base.store import save_table, writing
 from ..._config.audit import Audit, audited_keys
 from ..._config.schema import Config
 from ..._listing.samples.skipped_stages import not_done_for_files
+from ..._records.verdict import Verdict
 from ..._video.files import state_of
 from ..._workflow.followed_files import WORKING_FOLDER, note_followed
 from .stopping import Stop
@@ -31,7 +31,7 @@ class Outputs:
         self._stop = stop
         self._published: dict[Path, tuple[int, ...]] = {}
 
-    def renew(self, config: Config, computed: dict, with_figures: bool) -> dict[str, Any]:
+    def renew(self, config: Config, computed: dict, with_figures: bool) -> Verdict:
         """Renew all outputs from the saved findings, and return the verdict.
 
         Args:

@@ -10,6 +10,7 @@ from ..._base.text import on_one_line, percent
 from ..._compat.older_audits import (
     first_pass_note,
     has_named_prompts,
+    may_differ,
     version_note,
     with_excluded_side_files,
     with_lost_clips,
@@ -22,6 +23,9 @@ from ..._compat.older_audits import (
 )
 from ..._compat.older_protocol import with_other_protocol
 from ..._metrics.registry import KINDS, REGIONS
+from ..._records.compared import ComparedModel, ComparedVerdict
+from ..._records.coverage import SearchedPart
+from ..._records.values import Kind
 from ...errors import VidmemError
 from .limits import why_incomplete
 from .rows import NAMED
@@ -29,9 +33,11 @@ from .same_corpus import check_corpus
 
 IMPLIED: dict[str, Any] = {"filter.per_frame": False, "search": "corpus"}
 """Settings that a definition leaves out if they have these values."""
+NO_SETTINGS = ("uncalibrated.reason", "uncalibrated.reason_code")
+"""Keys of a definition that only explain it."""
 
 
-def paired_models(now: Mapping[str, Any], before: Mapping[str, Any]) -> dict[str, str]:
+def paired_models(now: ComparedVerdict, before: ComparedVerdict) -> dict[str, str]:
     """Models that are compared: name now -> name before. Models of one name; or the only model of each verdict.
 
     Raises:
@@ -46,7 +52,7 @@ def paired_models(now: Mapping[str, Any], before: Mapping[str, Any]) -> dict[str
     raise VidmemError("a model of the same name in both verdicts", f"{mine} and {theirs}", "against", "name them alike")
 
 
-def with_other_samples(now: Mapping[str, Any], before: Mapping[str, Any]) -> dict[str, Any]:
+def with_other_samples(now: ComparedVerdict, before: ComparedVerdict) -> ComparedVerdict:
     """The older verdict, with leave for samples without prompts to have other names. Their rates are then compared unpaired."""
     models = dict(before["models"])
     for mine, theirs in paired_models(now, before).items():
@@ -56,7 +62,7 @@ def with_other_samples(now: Mapping[str, Any], before: Mapping[str, Any]) -> dic
     return {**before, "models": models}
 
 
-def check_comparable(now: Mapping[str, Any], before: Mapping[str, Any], share: float) -> None:
+def check_comparable(now: ComparedVerdict, before: ComparedVerdict, share: float) -> None:
     """Check that two verdicts say the same thing of different models.
 
     Args:
@@ -78,7 +84,7 @@ def check_comparable(now: Mapping[str, Any], before: Mapping[str, Any], share: f
             raise VidmemError("an older verdict of a whole audit", "; ".join(lacking), where, "audit the older model again")
 
 
-def as_compared(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Mapping[str, Any], list[str]]:
+def as_compared(now: ComparedVerdict, before: ComparedVerdict) -> tuple[ComparedVerdict, list[str]]:
     """The older verdict with leave to differ where vidmem has changed since, and notes on that. Errors: see check_corpus."""
     before, read = with_other_reading(now, before)
     before, lost = with_lost_clips(now, before)
@@ -93,9 +99,9 @@ def as_compared(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Mapp
     return with_other_motion(now, with_other_thresholds(before)), notes
 
 
-def shared_kinds(one: Mapping[str, Any], other: Mapping[str, Any]) -> list[str]:
+def shared_kinds(one: ComparedModel, other: ComparedModel) -> list[Kind]:
     """The verdicts that both models have: on content and motion always, on parts of the picture where both audits looked."""
-    return [*KINDS, *([REGIONS] if REGIONS in one and REGIONS in other else [])]
+    return [*KINDS, REGIONS] if REGIONS in one and REGIONS in other else [*KINDS]
 
 
 def _settings(definition: Mapping[str, Any], start: str = "") -> dict[str, Any]:
@@ -103,10 +109,10 @@ def _settings(definition: Mapping[str, Any], start: str = "") -> dict[str, Any]:
     found: dict[str, Any] = {}
     for key, value in definition.items():
         found |= _settings(value, f"{start}{key}.") if isinstance(value, dict) else {start + key: value}
-    return {name: value for name, value in found.items() if name != "uncalibrated.reason"}  # words, and no setting
+    return {name: value for name, value in found.items() if name not in NO_SETTINGS}
 
 
-def unlike_settings(one: Mapping[str, Any], other: Mapping[str, Any], kind: str) -> str:
+def unlike_settings(one: ComparedModel, other: ComparedModel, kind: Kind) -> str:
     """The settings in which two definitions differ because one audit is of an earlier version."""
     mine, theirs = (IMPLIED | _settings(model[kind]["definition"]) for model in (one, other))
     names = {key for key in (*mine.keys() ^ theirs.keys(), *_defaults(one, other, kind)) if mine.get(key) != theirs.get(key)}
@@ -115,12 +121,12 @@ def unlike_settings(one: Mapping[str, Any], other: Mapping[str, Any], kind: str)
     return f"measured in another way: {', '.join(sorted({name.partition('.')[0] for name in names}))}" if names else ""
 
 
-def _defaults(one: Mapping[str, Any], other: Mapping[str, Any], kind: str) -> list[str]:
+def _defaults(one: ComparedModel, other: ComparedModel, kind: Kind) -> list[str]:
     """Settings that may differ because their defaults did."""
-    return [*one[kind].get("defaults", ()), *other[kind].get("defaults", ())]
+    return [*may_differ(one[kind]), *may_differ(other[kind])]
 
 
-def _check_parts(now: Mapping[str, Any], before: Mapping[str, Any]) -> None:
+def _check_parts(now: ComparedModel, before: ComparedModel) -> None:
     """Check that both audits stated the same part of the training data, because a smaller one shows fewer copies."""
     mine, theirs = part_of(now), part_of(before)
     if (mine and mine["sources"]) != (theirs and theirs["sources"]):
@@ -129,14 +135,14 @@ def _check_parts(now: Mapping[str, Any], before: Mapping[str, Any]) -> None:
         raise VidmemError("verdicts on the same part of the training data", got, "against: corpus", hint)
 
 
-def _part_in_words(part: Mapping[str, Any] | None) -> str:
+def _part_in_words(part: SearchedPart | None) -> str:
     if not part:
         return "all of the training data"
     seeds = sorted({source["seed"] for source in part["sources"] if "repeated_captions" not in source})
     return f"{searched_share(part)} with seed {', '.join(map(str, seeds))}" if seeds else searched_share(part)
 
 
-def _check_definitions(name: str, now: Mapping[str, Any], before: Mapping[str, Any]) -> None:
+def _check_definitions(name: str, now: ComparedModel, before: ComparedModel) -> None:
     """Check that both audits call the same thing memorised, by all settings that both versions had."""
     for kind in shared_kinds(now, before):
         mine, theirs = (IMPLIED | _settings(model[kind]["definition"]) for model in (now, before))
@@ -149,7 +155,7 @@ def _check_definitions(name: str, now: Mapping[str, Any], before: Mapping[str, A
                 )
 
 
-def _check_tries(name: str, now: Mapping[str, Any], before: Mapping[str, Any]) -> None:
+def _check_tries(name: str, now: ComparedModel, before: ComparedModel) -> None:
     """Check that prompts had as many tries in both audits, because more clips replay more. Old verdicts may not say it."""
     for kind in KINDS:
         mine, theirs = (model[kind].get("tries") for model in (now, before))
@@ -160,7 +166,7 @@ def _check_tries(name: str, now: Mapping[str, Any], before: Mapping[str, Any]) -
             )
 
 
-def _check_prompts(name: str, now: Mapping[str, Any], before: Mapping[str, Any], share: float) -> None:
+def _check_prompts(name: str, now: ComparedModel, before: ComparedModel, share: float) -> None:
     """Check that most prompts are in both audits, because the shares that are compared are of these prompts.
 
     If an audit does not name its prompts, their numbers are compared.
@@ -179,6 +185,6 @@ def _check_prompts(name: str, now: Mapping[str, Any], before: Mapping[str, Any],
     raise VidmemError(f"{percent(share)} of the {counted} in both audits", got, f"against: {counted} of model {name}", hint)
 
 
-def names_prompts(one: Mapping[str, Any], other: Mapping[str, Any]) -> bool:
+def names_prompts(one: ComparedModel, other: ComparedModel) -> bool:
     """Whether both audits say which prompts they had, so that these can be paired."""
     return one["prompts"] is not None and other["prompts"] is not None and "other_samples" not in other

@@ -11,8 +11,8 @@ import scipy
 from ..._audit.decide.answers import REPLAYS, difference_interval
 from ..._audit.decide.copy_test import Copies
 from ..._audit.decide.recall import Recall
-from ..._audit.report.notes import Model
 from ..._audit.report.phrases import things
+from ..._base.reasons import Code
 from ..._base.statistics import Interval, mcnemar, share_interval
 from ..._base.text import on_one_line, percent
 from ..._compat.formats import KNOWN
@@ -27,6 +27,9 @@ from ..._compat.older_audits import (
 )
 from ..._compat.older_protocol import cells_for_other_prompts, is_released_model
 from ..._metrics.registry import REGIONS
+from ..._records.answer import VerifiedCopies
+from ..._records.compared import ComparedModel, ComparedVerdict
+from ..._records.values import Kind
 from .comparable import as_compared, check_comparable, names_prompts, paired_models, shared_kinds, unlike_settings
 from .limits import LIMITS
 from .rows import NOT_DEFINED, TOO_FEW, gate_row
@@ -34,7 +37,7 @@ from .rows import NOT_DEFINED, TOO_FEW, gate_row
 NUMBERS = ("no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine")
 """Numbers in words, from 0."""
 FORMAT = KNOWN["verdict"]
-"""Number of the layout of a verdict, see verdict.schema.yaml."""
+"""Number of the layout of a verdict."""
 
 
 def paired_difference(new: int, gone: int, total: int, level: float) -> Interval:
@@ -56,9 +59,7 @@ def paired_difference(new: int, gone: int, total: int, level: float) -> Interval
     return Interval((new - gone) / total, middle - width, middle + width)
 
 
-def compare_verdicts(
-    now: Mapping[str, Any], before: Mapping[str, Any], section: Mapping[str, Any], level: float
-) -> Iterator[dict]:
+def compare_verdicts(now: ComparedVerdict, before: ComparedVerdict, section: Mapping[str, Any], level: float) -> Iterator[dict]:
     """Rows of the gate for two verdicts: a model fails if it replays more, beyond chance, by more than the margin.
 
     It also fails if the prompts are too few to tell, unless `too_few` is pass or there is a limit on the same kind.
@@ -106,7 +107,7 @@ def compare_verdicts(
         yield gate_row(name, gone, rule="against", passes="retired" in gone, note=note)
 
 
-def _by_other_motion(cells: Mapping[str, Any], now: Model, before: Model) -> dict[str, Any]:
+def _by_other_motion(cells: Mapping[str, Any], now: ComparedModel, before: ComparedModel) -> dict[str, Any]:
     """The cells that change in a row on motion if vidmem now scores it otherwise. Another model still fails by a rise."""
     is_unchanged = not cells["passes"] and is_released_model(now, before)
     is_undefined = None in (now["motion"]["share"], before["motion"]["share"])  # one of the filters may leave no score
@@ -115,7 +116,7 @@ def _by_other_motion(cells: Mapping[str, Any], now: Model, before: Model) -> dic
 
 
 def _compared(
-    one: Mapping[str, Any], other: Mapping[str, Any], kind: str, section: Mapping[str, Any], level: float, notable: float
+    one: ComparedModel, other: ComparedModel, kind: Kind, section: Mapping[str, Any], level: float, notable: float
 ) -> dict:
     """Cells of a row for a model now and before, see _paired and _unpaired.
 
@@ -147,60 +148,69 @@ def _compared(
     limited = kind in {LIMITS[limit][0] for limit in section.get("limits", ())}  # then the limit decides
     holds = rises and (clear or (unsure and not limited and section.get("too_few") != "pass"))
     told = _too_few(one, cells, bool(holds)) if unsure else ""
+    is_undecided = unsure
     if kind == "content" and _is_narrow(one) and "verified" in other["content"]:
         holds, told = _more_copies(one, other, section["margin"], level)
         holds = holds and not ("other_prompts" in other and is_released_model(one, other))  # it counts all prompts
+        is_undecided = False
     elif blind := _why_blind(one, other, kind, notable):
-        holds, told = True, blind
+        holds, told, is_undecided = True, blind, False
     note = "; ".join(filter(None, (told, cells["note"], unlike_settings(one, other, kind), _low_recall_note(one, kind))))
-    return cells | {"allowed": section["margin"], "passes": not holds, "note": note}
+    code = Code.TOO_FEW.value if is_undecided else ""
+    return cells | {"allowed": section["margin"], "passes": not holds, "note": note, "reason_code": code}
 
 
-def _low_recall_note(model: Model, kind: str) -> str:
+def _low_recall_note(model: ComparedModel, kind: Kind) -> str:
     """A warning if the search misses most edited copies; else ''. It fails no model, which could do nothing about it."""
     recall = Recall.stated_in(model[kind])
     return f"the search finds only {recall.found} of {recall.n} edited copies, so it may miss a rise" if recall.is_low else ""
 
 
-def _by_samples(model: Model, kind: str) -> Model:
+def _by_samples(model: ComparedModel, kind: Kind) -> ComparedModel:
     """A model with each sample as a prompt of its own."""
-    rates = model[kind].get("per_sample")
-    return {**model, "n_prompts": rates["n"], kind: model[kind] | {"share": rates["rate"]}} if rates else model
+    rate = model[kind].get("per_sample")
+    return _with_share(model | {"n_prompts": rate["n"]}, kind, rate["rate"]) if rate else model
 
 
-def _at_threshold_of(model: Model, other: Model, kind: str) -> Model:
+def _with_share(model: ComparedModel, kind: Kind, share: float) -> ComparedModel:
+    """A copy of a model with another rate by score."""
+    changed = model.copy()
+    changed[kind] = model[kind] | {"share": share}
+    return changed
+
+
+def _at_threshold_of(model: ComparedModel, other: ComparedModel, kind: Kind) -> ComparedModel:
     """A model without the prompts that only its lower calibrated threshold flags. They would count as a rise."""
     mine, theirs = model[kind]["definition"], other[kind]["definition"]
     scores = model.get("replayed_scores", {}).get(kind)
     threshold = theirs.get("threshold") or 0
-    if not scores or not model["replayed"] or mine["metric"] != theirs.get("metric") or mine["threshold"] >= threshold:
+    if not scores or not model["replayed"] or mine["metric"] != theirs.get("metric") or (mine["threshold"] or 0) >= threshold:
         return model
     kept = [name for name in model["replayed"][kind] if (scores.get(name) or threshold) >= threshold]
-    rate = {"share": len(kept) / model["n_prompts"]}
-    return {**model, "replayed": model["replayed"] | {kind: kept}, kind: model[kind] | rate}
+    return _with_share(model | {"replayed": model["replayed"] | {kind: kept}}, kind, len(kept) / model["n_prompts"])
 
 
-def _has_calibrated_margins(model: Model) -> bool:
+def _has_calibrated_margins(model: ComparedModel) -> bool:
     content = model["content"]
     return (
         bool(model["replayed"]) and "false_positive_rate" in content["definition"] and "prompts" in content.get("memorized", ())
     )
 
 
-def _with_memorized(model: Model) -> Model:
+def _with_memorized(model: ComparedModel) -> ComparedModel:
     """Count the prompts with memorized samples, too. Look-alikes in a large corpus raise the threshold above many of them."""
     flagged = sorted({*model["replayed"]["content"], *model["content"]["memorized"]["prompts"]})
     return {**model, "replayed": model["replayed"] | {"content": flagged}}
 
 
-def _too_few(model: Mapping[str, Any], cells: Mapping[str, Any], holds: bool) -> str:
+def _too_few(model: ComparedModel, cells: Mapping[str, Any], holds: bool) -> str:
     """Words on a rise that chance may explain, or may not; what to do about it if it holds the model back."""
     count = len(cells["new"].split()) if "new" in cells else 0
     new = f"{NUMBERS[count] if count < len(NUMBERS) else count} new {things(model, count)}" if count else "the rate rose"
     return f"{new}, {TOO_FEW}" + (f"; set a limit or add {things(model)}" if holds else "")
 
 
-def _paired(one: Mapping[str, Any], other: Mapping[str, Any], kind: str, level: float) -> dict:
+def _paired(one: ComparedModel, other: ComparedModel, kind: Kind, level: float) -> dict:
     """Cells for the prompts that both audits have: both shares are of these."""
     common = set(one["prompts"]) & set(other["prompts"])
     new, gone = _turned(one, other, kind, common), _turned(other, one, kind, common)
@@ -215,10 +225,10 @@ def _paired(one: Mapping[str, Any], other: Mapping[str, Any], kind: str, level: 
     }  # fmt: skip
 
 
-def _unpaired(one: Mapping[str, Any], other: Mapping[str, Any], kind: str, level: float) -> dict:
+def _unpaired(one: ComparedModel, other: ComparedModel, kind: Kind, level: float) -> dict:
     """Cells for two audits of which one does not name its prompts: their shares count as those of different prompts."""
     sizes = [model["n_prompts"] for model in (other, one)]
-    found = [round(model[kind]["share"] * size) for model, size in zip((other, one), sizes, strict=True)]
+    found = [round((model[kind]["share"] or 0) * size) for model, size in zip((other, one), sizes, strict=True)]
     before, now = (share_interval(count, size, level) for count, size in zip(found, sizes, strict=True))
     difference = difference_interval(now, before)
     table = [[count, size - count] for count, size in zip(found, sizes, strict=True)]
@@ -229,12 +239,12 @@ def _unpaired(one: Mapping[str, Any], other: Mapping[str, Any], kind: str, level
     }  # fmt: skip
 
 
-def _turned(one: Mapping[str, Any], other: Mapping[str, Any], kind: str, common: Collection[str]) -> list[str]:
+def _turned(one: ComparedModel, other: ComparedModel, kind: Kind, common: Collection[str]) -> list[str]:
     """Prompts that replay by the first model and not by the second, sorted."""
     return sorted((set(one["replayed"][kind]) - set(other["replayed"][kind])) & set(common))
 
 
-def _new_copies(now: Model, before: Model, allowed: int) -> dict[str, Any]:
+def _new_copies(now: ComparedModel, before: ComparedModel, allowed: int) -> dict[str, Any]:
     """Cells of the gate's row on verified copies; {} if a verdict has no verification, or neither has a copy.
 
     Samples whose pairs could not be tested fail, too: they may be the copies.
@@ -252,7 +262,7 @@ def _new_copies(now: Model, before: Model, allowed: int) -> dict[str, Any]:
     }  # fmt: skip
 
 
-def _new_sources(now: Model, before: Model, allowed: int) -> dict[str, Any]:
+def _new_sources(now: ComparedModel, before: ComparedModel, allowed: int) -> dict[str, Any]:
     """Cells of the gate's row on exposed training sources. They count only if the answer is 'memorized', and not by chance."""
     if not (mine := now["content"].get("memorized")):
         return {"passes": False, "note": NOT_DEFINED}
@@ -276,50 +286,55 @@ def _new_sources(now: Model, before: Model, allowed: int) -> dict[str, Any]:
     }
 
 
-def _only_in(one: Mapping[str, Any], other: Mapping[str, Any]) -> list[str]:
+def _only_in(one: VerifiedCopies, other: VerifiedCopies) -> list[str]:
     """One id of each training item that only the first of two models copies. Any of its duplicates stands for an item."""
     known = {name for group in other["training"] for name in group}
     return [group[0] for group in one["training"] if known.isdisjoint(group)]
 
 
-def _without_templates(one: Model, other: Model) -> tuple[Model, Model]:
+def _without_templates(one: ComparedModel, other: ComparedModel) -> tuple[ComparedModel, ComparedModel]:
     """Two verified models whose prompts replay content only where no template explains it. Other models stay as they are."""
     if not all("verified" in model["content"] for model in (one, other)):
         return one, other
     return _outside_templates(one), _outside_templates(other)
 
 
-def _outside_templates(model: Model) -> Model:
+def _outside_templates(model: ComparedModel) -> ComparedModel:
     content = model["content"]
     if "templates" not in content or model["replayed"] is None:
         return model
-    baseline = (content["per_sample"] or {}).get("baseline")
-    content = content | {"held_out": baseline and {"share": baseline["rate"]}}
+    content = content | {"held_out": None}
+    if content["per_sample"] and (real := content["per_sample"].get("baseline")):
+        n, rate = real["n"], real["rate"]
+        content["held_out"] = {"n": n, "n_scored": n, "share": rate, "low": real["low"], "high": real["high"]}
     every = content["definition"].get("samples") == "every"
     replayed = [name for name in content["templates"]["replayed"] if not every or name in model["replayed"]["content"]]
     return {**model, "content": content, "replayed": model["replayed"] | {"content": replayed}}
 
 
-def _is_narrow(model: Model) -> bool:
+def _is_narrow(model: ComparedModel) -> bool:
     """Whether the pixels of most real items show the scene of a training item, and the samples' scenes are not memorized."""
-    found = model["content"].get("findings") or {}
-    real = (found.get("copies") or {}).get("baseline")
-    return bool(real and 2 * found["check"]["neighbours"]["of"] > real["n"] and not found["scenes_memorized"])
+    findings = model["content"].get("findings")
+    if not findings or not (copies := findings.get("copies")) or not (real := copies.get("baseline")):
+        return False
+    return 2 * findings["check"]["neighbours"]["of"] > real["n"] and not findings["scenes_memorized"]
 
 
-def _more_copies(now: Model, before: Model, margin: float, level: float) -> tuple[bool, str]:
+def _more_copies(now: ComparedModel, before: ComparedModel, margin: float, level: float) -> tuple[bool, str]:
     """Whether the rate of verified copies rose by more than a margin, by Fisher's exact test; and that in words."""
-    counts = Copies(*(model["content"]["verified"][key] for model in (now, before) for key in ("n", "of")))
+    mine, theirs = now["content"]["verified"], before["content"]["verified"]
+    counts = Copies(mine["n"], mine["of"], theirs["n"], theirs["of"])
     rates = counts.copies / max(1, counts.samples), counts.real_copies / max(1, counts.real)
     told = f"most real items share a scene, so the rate of verified copies decides: {percent(rates[1])} -> {percent(rates[0])}"
     return rates[0] - rates[1] > margin and counts.p < 1 - level, told
 
 
-def _why_blind(now: Model, before: Model, kind: str, notable: float) -> str:
+def _why_blind(now: ComparedModel, before: ComparedModel, kind: Kind, notable: float) -> str:
     """Why no rise of a rate by `notable` could show, because chance reaches the threshold so often; '' if one could."""
-    rates = [(one[kind].get("held_out") or {}).get("share") or 0 for one in (now, before)]
+    baselines = [model[kind].get("held_out") for model in (now, before)]
+    rates = [(baseline and baseline.get("share")) or 0.0 for baseline in baselines]
     # With several samples of a prompt chance reaches more, but no more than the older model showed.
-    rates.append(min(1 - (1 - rates[1]) ** (before[kind].get("tries") or 1), before[kind]["share"]))
+    rates.append(min(1 - (1 - rates[1]) ** (before[kind].get("tries") or 1), before[kind]["share"] or 0.0))
     if max(rates) <= 1 - notable and max(rates) < 1:
         return ""
     return f"the baseline is {percent(max(rates))}, so no increase could be detected; raise {kind}.threshold in both audits"

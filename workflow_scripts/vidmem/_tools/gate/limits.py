@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from typing import Any
+from typing import Literal
 
 from ..._audit.decide.answers import REPLAYS, AnswerRule, lacking_parts
 from ..._audit.report.phrases import lost_seconds, unsplit_files
 from ..._compat.older_audits import without_new_doubts
 from ..._metrics.registry import REGIONS
+from ..._records.compared import ComparedModel, ComparedVerdict
+from ..._records.values import Kind
 from .rows import NOT_DEFINED, gate_row
 
-LIMITS = {
+LIMITS: dict[str, tuple[Kind, Literal["memorized", "share", "high"]]] = {
     "memorized_rate": ("content", "memorized"),
     "content_share": ("content", "share"),
     "content_share_high": ("content", "high"),
@@ -23,7 +25,7 @@ LIMITS = {
 """Limit in the configuration -> kind, and part of its share."""
 
 
-def check_complete(verdict: Mapping[str, Any], before: Mapping[str, Any] | None = None) -> Iterator[dict]:
+def check_complete(verdict: ComparedVerdict, before: ComparedVerdict | None = None) -> Iterator[dict]:
     """Rows of the gate for models of which too much is missing: an audit that saw little cannot let a model through.
 
     Args:
@@ -38,12 +40,12 @@ def check_complete(verdict: Mapping[str, Any], before: Mapping[str, Any] | None 
             yield gate_row(name, model, rule="missing", passes=passes, note="; ".join(lacking))
 
 
-def why_incomplete(verdict: Mapping[str, Any], model: Mapping[str, Any]) -> list[str]:
+def why_incomplete(verdict: ComparedVerdict, model: ComparedModel) -> list[str]:
     """What is missing of a model beyond `answer.missing` of its verdict, each as a sentence."""
     training = model["training"] or {"n_clips": 1, "n_compared": 1}  # not known: nothing is held against it
     listed, compared = training["n_clips"], training["n_compared"]
     rule = AnswerRule(verdict["answer"]["margin"], verdict["answer"]["missing"])
-    found = lacking_parts(
+    lacking = lacking_parts(
         {"ok": compared, "absent": listed - compared},
         model["n_failed"],
         model["n_prompts"],
@@ -51,14 +53,14 @@ def why_incomplete(verdict: Mapping[str, Any], model: Mapping[str, Any]) -> list
         model.get("unusable"),
         model["prompted"],
     )
-    found += [doubt] if (doubt := model.get("doubt")) and model["content"].get("answer") != REPLAYS else []
-    found += lost_seconds(model, rule.missing) if model["content"].get("answer") != REPLAYS else []
-    if (sheets := unsplit_files(model.get("coverage", {}))) and model["content"].get("answer") != REPLAYS:
-        found.append(f"{sheets} (--grid)")
-    return found
+    lacking += [doubt] if (doubt := model.get("doubt")) and model["content"].get("answer") != REPLAYS else []
+    lacking += lost_seconds(model.get("coverage"), rule.missing) if model["content"].get("answer") != REPLAYS else []
+    if (sheets := unsplit_files(model.get("coverage"))) and model["content"].get("answer") != REPLAYS:
+        lacking.append(f"{sheets} (--grid)")
+    return lacking
 
 
-def check_limits(verdict: Mapping[str, Any], limits: Mapping[str, float]) -> Iterator[dict]:
+def check_limits(verdict: ComparedVerdict, limits: Mapping[str, float]) -> Iterator[dict]:
     """Rows of the gate for limits that stand in the configuration. A share that is not defined fails.
 
     Args:
@@ -67,8 +69,7 @@ def check_limits(verdict: Mapping[str, Any], limits: Mapping[str, float]) -> Ite
     for name, model in verdict["models"].items():
         for limit, allowed in limits.items():
             kind, part = LIMITS[limit]
-            value = model.get(kind, {}).get(part)
-            if isinstance(value, dict):
-                value = value["rate"]
+            stated = model[kind].get(part) if kind in model else None
+            value = stated["rate"] if isinstance(stated, dict) else stated
             passes, note = value is not None and value <= allowed, NOT_DEFINED if value is None else ""
             yield gate_row(name, model, kind=kind, rule=limit, now=value, allowed=allowed, passes=passes, note=note)

@@ -7,35 +7,38 @@ from typing import Any
 
 import pandas as pd
 
-from ..._audit.report.notes import Model, review_notes
+from ..._audit.report.notes import review_notes
 from ..._audit.report.phrases import pairs_warnings, part_of, part_warning
+from ..._base.reasons import Code
 from ..._base.text import on_one_line, percent
+from ..._records.verdict import ModelVerdict
 
 COLUMNS = ["model", "kind", "rule", "before", "now", "n", "counted", "new", "gone", "difference", "low", "high", "p",
-           "allowed", "passes", "note", "test"]  # fmt: skip
+           "allowed", "passes", "note", "test", "reason_code"]  # fmt: skip
 NOT_DEFINED = "not checked: the rate is not defined"
 TOO_FEW = "too few to decide"
 NAMED = 3
 """Most prompts of each verdict that an error names."""
 
 
-def gate_row(name: str, model: Mapping[str, Any], **cells: Any) -> dict:
+def gate_row(name: str, model: ModelVerdict, **cells: Any) -> dict:
     """A row of the gate on a model; cells that are not given are empty."""
     known = {"model": name, "n": model["n_prompts"], "counted": _counted(model)}
-    return dict.fromkeys(COLUMNS) | dict.fromkeys(("kind", "new", "gone", "test", "note"), "") | known | cells
+    return dict.fromkeys(COLUMNS) | dict.fromkeys(("kind", "new", "gone", "test", "note", "reason_code"), "") | known | cells
 
 
-def _counted(model: Mapping[str, Any]) -> str:
+def _counted(model: ModelVerdict) -> str:
     """What the shares of a model are shares of."""
     return "prompts" if model["prompted"] else "clips"
 
 
-def gate_text(table: pd.DataFrame, models: Mapping[str, Model] | None = None) -> str:
+def gate_text(table: pd.DataFrame, models: Mapping[str, ModelVerdict] | None = None) -> str:
     """The gate in words: a line for each row, and the prompts that replay now only. `models` are those of the new verdict."""
     if table.empty:
         return "Nothing to check: run vidmem gate VERDICT.json, or set gate.limits in the configuration."
     models = models or {}
-    lines = [line for row in table.to_dict("records") for line in _lines(row, models.get(row["model"], {}).get("names", {}))]
+    names = {name: model.get("names", {}) for name, model in models.items()}
+    lines = [line for row in table.to_dict("records") for line in _lines(row, names.get(row["model"], {}))]
     for name, model in models.items():
         lines += [f"      {on_one_line(name)}: {note.text}" for note in review_notes(model) if note.kind == "reviewed"]
         if part := part_of(model):
@@ -62,7 +65,7 @@ def _lines(row: Mapping[str, Any], names: Mapping[str, str]) -> list[str]:
     ends = f"difference {_points(row['low'])} to {_points(row['high'])} percentage points, allowed {_points(row['allowed'])}"
     new = [f"      new: {on_one_line(names.get(name, name))}" for name in row["new"].split()]
     lines = [f"{change}, {ends}, p = {row['p']:.3g} ({row['test']})", row["note"]]
-    if TOO_FEW in row["note"] and not row["passes"]:
+    if row.get("reason_code") == Code.TOO_FEW and not row["passes"]:
         lines.insert(0, f"more {counted} are flagged. That may be chance or a large rise, and the gate fails in doubt")
     return [head + lines[0], *(f"      {line}" for line in lines[1:] if line), *new]
 

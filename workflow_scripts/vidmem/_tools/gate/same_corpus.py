@@ -9,7 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ..._audit.report.notes import Model
+from ..._records.compared import ComparedModel, ComparedVerdict
+from ..._records.verdict import CorpusIdentity
 from ...errors import VidmemError
 
 DOUBT = "so it cannot be verified that both had the same corpus"
@@ -17,7 +18,7 @@ LENGTH_TOLERANCE_S = 0.5
 """The lengths of the same training videos may differ so much for each of them, because decoders estimate some."""
 
 
-def check_corpus(now: Mapping[str, Any], before: Mapping[str, Any], models: Sequence[tuple[Model, Model]]) -> str:
+def check_corpus(now: ComparedVerdict, before: ComparedVerdict, models: Sequence[tuple[ComparedModel, ComparedModel]]) -> str:
     """Return a note on what cannot be verified; '' if the training data is known to be the same.
 
     Args:
@@ -38,7 +39,7 @@ def check_corpus(now: Mapping[str, Any], before: Mapping[str, Any], models: Sequ
     return f"one verdict has no hashes of its training files, and may be of another processor, {DOUBT}"
 
 
-def _check_identities(mine: Mapping[str, Any], theirs: Mapping[str, Any], has_equal_files: bool) -> str:
+def _check_identities(mine: CorpusIdentity, theirs: CorpusIdentity, has_equal_files: bool) -> str:
     _check_equal("hashes of names, captions, splits and statuses", [(mine["items_sha256"], theirs["items_sha256"])])
     if mine["pixels_sha256"] == theirs["pixels_sha256"]:
         return ""
@@ -48,7 +49,7 @@ def _check_identities(mine: Mapping[str, Any], theirs: Mapping[str, Any], has_eq
     return f"the decoded pixels differ, as they may on another machine, and not all training files were hashed, {DOUBT}"
 
 
-def _check_sizes(models: Sequence[tuple[Model, Model]]) -> None:
+def _check_sizes(models: Sequence[tuple[ComparedModel, ComparedModel]]) -> None:
     for key, what in (("n_clips", "numbers of training items"), ("n_compared", "numbers of compared training items")):
         _check_equal(what, ([(one["training"] or {}).get(key) for one in pair] for pair in models))
     for one, other in models:
@@ -59,12 +60,12 @@ def _check_sizes(models: Sequence[tuple[Model, Model]]) -> None:
             raise _refusal("seconds of training video", mine, theirs)
 
 
-def _measured_seconds(model: Model) -> float | None:
+def _measured_seconds(model: ComparedModel) -> float | None:
     training = _coverage(model).get("training") or {}
     return None if training.get("estimated") else training.get("present_s")
 
 
-def _coverage(model: Model) -> Mapping[str, Any]:
+def _coverage(model: ComparedModel) -> Mapping[str, Any]:
     return model.get("coverage", {})
 
 

@@ -7,14 +7,13 @@ from typing import Any
 
 import pandas as pd
 
+from ..._records.compared import ComparedVerdict
 from .comparison import compare_verdicts
 from .limits import check_complete, check_limits
 from .rows import COLUMNS
 
 
-def gate_table(
-    now: Mapping[str, Any], before: Mapping[str, Any] | None, section: Mapping[str, Any], level: float
-) -> pd.DataFrame:
+def gate_table(now: ComparedVerdict, before: ComparedVerdict | None, section: Mapping[str, Any], level: float) -> pd.DataFrame:
     """A row for each model and rule. Without an older verdict, only the limits apply. See compare_verdicts."""
     rows = [*check_complete(now, before), *check_limits(now, section["limits"])]
     if before:

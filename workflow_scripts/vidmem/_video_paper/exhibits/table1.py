@@ -53,7 +53,9 @@ def controlled_pairs(run: Run) -> dict[str, KnownPairs]:
     features: dict[str, list[ClipFeatures]] = {kind: [] for kind in KINDS}
     for corpus in run.corpora:
         name = f"controls-{corpus}"
-        lists = {kind: (run.lists(kind)[f"corpus-{corpus}"], run.lists(kind)[name]) for kind in KINDS}
+        lists: dict[str, tuple[str, str]] = {
+            kind: (run.lists(kind)[f"corpus-{corpus}"], run.lists(kind)[name]) for kind in KINDS
+        }
         sampled, found = controlled_features(lists, seed, whole=run.clips(name)["control"].eq(ORIGIN).any())
         movers = moving_clips(sampled, found["motion"][0], run.settings["controls"]["moving"])
         pairs = known_pairs(found["content"][1].clips, sampled, movers, seed).astype("str")

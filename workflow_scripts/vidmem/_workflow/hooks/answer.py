@@ -6,9 +6,7 @@ import contextlib
 import json
 import os
 import sys
-from collections.abc import Mapping
 from pathlib import Path
-from typing import Any
 
 from ..._audit.report.empty_audit import nothing_compared
 from ..._base.identity import hash_text
@@ -18,6 +16,7 @@ from ..._compat.wrong_models import wrong_samples
 from ..._config.audit import Audit, audited_keys
 from ..._config.first_look import VERBOSE
 from ..._invmm.planning.notes import inversion_notes
+from ..._records.verdict import Verdict
 from ..outdated_verdict import OUTDATED, put_aside_if_outdated
 from ..run.context import Run
 from ..run.outcome import PAGES, failed_figures
@@ -152,7 +151,7 @@ def _is_verbose() -> bool:
     return bool(os.environ.get(VERBOSE)) or "--verbose" in sys.argv
 
 
-def _next_steps(run: Run, verdict: Mapping[str, Any]) -> list[str]:
+def _next_steps(run: Run, verdict: Verdict) -> list[str]:
     root = relative(run.audit.root, run.invocation.start_folder)
     if not any(job.rule_name == "write_report" for job in run.plan.jobs()):
         return [f"The verdict is in {root}/verdict.json"]
@@ -172,17 +171,18 @@ def outdated_message(run: Run) -> str:
     )
 
 
-def _stored_verdict(audit: Audit) -> dict[str, Any]:
+def _stored_verdict(audit: Audit) -> Verdict:
     return current_verdict(json.loads(Path(audit.root, "verdict.json").read_text(encoding="utf-8")))
 
 
-def _verbose_lines(verdict: Mapping[str, Any]) -> list[str]:
+def _verbose_lines(verdict: Verdict) -> list[str]:
     """The summary with every note. The verdict of an earlier release has only the summary that it stored."""
-    from ..._audit.report.summary import SHOWN, summary_of_audit
+    from ..._audit.report.answer_words import ALL_KINDS
+    from ..._audit.report.summary import summary_of_audit
 
     models = list(verdict["models"].values())
     return (
-        summary_of_audit(models, [*SHOWN], verbose=True)
+        summary_of_audit(models, ALL_KINDS, verbose=True)
         if all("note_data" in model for model in models)
         else verdict["summary"]
     )

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from typing import Any
 
 import matplotlib.pyplot as plt
 import numpy as np
@@ -11,11 +10,12 @@ import pandas as pd
 
 from ...._base.statistics import IntervalRule
 from ...._metrics.registry import GSSCD, REGIONS, metric_of
+from ...._records.match import Match
 from ...._video.regions import Box, box_of, cut_region, overlap_of
 from ...calibrate.calibration import NEGATIVES
 from ...calibrate.region_controls import REGION_CONTROLS
 from ...search.sharpen import aligned_regions
-from ..region_places import region_place
+from ..region_places import with_region
 from .best_matches import best_pairs, run_row
 from .figures import HELDOUT, STYLE, empty_figure, first_line, pair_words, picture_grid
 from .run import Run
@@ -28,7 +28,6 @@ COLUMNS = [
 
 MOST = 8
 """Matches that the figure shows."""
-SIDES = (("image", "training"), ("frame", "generated"))
 
 
 def make(run: Run) -> None:
@@ -79,20 +78,22 @@ def panel_rows(run: Run, model: str) -> list[dict]:
     for pair in best_pairs(model, run.scores(f"generated-{model}"), run.frames, about["corpus"], metric, count):
         region = regions.loc[pair.generated]
         training = run.clip_shards(f"corpus-{about['corpus']}").rows([pair.training]).set_index("clip_id")
-        row, place = (
-            run_row(run, pair, metric_of(metric).label),
-            region_place(region, training.loc[pair.training], made.loc[pair.generated]),
-        )
-        row |= {"image": row["training"][pair.training_frame], "seconds": when(place), "found": region["query_first"] >= 0}
-        rows.append(row | {f"{side}_box": Box(*place[f"{name}_box"]) for side, name in SIDES})
+        row = run_row(run, pair, metric_of(metric).label)
+        match = with_region(Match(), region, training.loc[pair.training], made.loc[pair.generated])
+        row |= {
+            "image": row["training"][pair.training_frame],
+            "seconds": seconds_and_points(match),
+            "found": region["query_first"] >= 0,
+        }
+        rows.append(row | {"image_box": Box(*match.source_box or ()), "frame_box": Box(*match.sample_box or ())})
     return rows
 
 
-def when(place: Mapping[str, Any]) -> str:
-    """Seconds of both videos that match, and how many points of the two frames do."""
-    seconds = {name: place[f"{name}_seconds"] for _, name in SIDES if place[f"{name}_seconds"]}
-    told = [f"{name} video s {first:.1f} to {last:.1f}" for name, (first, last) in seconds.items()]
-    return ", ".join([*told, f"{place['inliers']} matching points"])
+def seconds_and_points(match: Match) -> str:
+    """The seconds of both videos that match by a region, and how many points of the two frames do."""
+    spans = {"training": match.source_span_s, "generated": match.sample_span_s}
+    seconds = [f"{name} video s {span[0]:.1f} to {span[1]:.1f}" for name, span in spans.items() if span]
+    return ", ".join([*seconds, f"{match.inliers} matching points"])
 
 
 def region_rows(

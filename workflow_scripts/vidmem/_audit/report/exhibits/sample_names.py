@@ -8,13 +8,15 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping
 from copy import deepcopy
+from dataclasses import replace
 from typing import Any
 
 import pandas as pd
 
 from ...._base.text import on_one_line
 from ...._metrics.registry import KINDS
-from ..notes import SAMPLE_LISTS
+from ...._records.verdict import Verdict
+from ..closest_pairs import parts_with_matches, strongest_of
 from .run import Run
 
 PROMPT_LETTERS = 60
@@ -73,14 +75,13 @@ def found_with_names(found: pd.DataFrame, names: SampleNames) -> pd.DataFrame:
     return with_names(found, by_set, "set", "clip_id", "clip_id")
 
 
-def verdict_with_names(verdict: Mapping[str, Any], names: SampleNames) -> dict[str, Any]:
+def verdict_with_names(verdict: Verdict, names: SampleNames) -> Verdict:
     """A copy of a verdict with names in the matches and the changed decisions that the page tells of."""
-    named = deepcopy(dict(verdict))
+    named = deepcopy(verdict)
     for model, about in named["models"].items():
-        memorized = about.get("content", {}).get("memorized", {})
-        for part in (*map(about.get, (*KINDS, "regions")), *map(memorized.get, SAMPLE_LISTS)):
-            for match in (part or {}).get("worst", ()):
-                match["generated"] = names.get((model, match["generated"]), match["generated"])
-        for change in about.get("reviewed", {}).get("changed", ()):
+        for part in parts_with_matches(about, (*KINDS, "regions")):
+            matches = (replace(match, sample=names.get((model, match.sample), match.sample)) for match in strongest_of(part))
+            part["worst"] = [match.to_verdict() for match in matches]
+        for change in about["reviewed"]["changed"] if "reviewed" in about else ():
             change["generated_file"] = names.get((model, change["generated_file"]), change["generated_file"])
     return named

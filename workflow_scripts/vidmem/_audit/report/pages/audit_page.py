@@ -78,7 +78,8 @@ def write_report(run: Run, page: str, folder: str, threads: int) -> None:
     """The settings of the run are its whole configuration. Without a folder, all is in the page."""
     config = run.settings
     address: Callable[[str, bytes], str] = partial(beside, folder) if folder else rendering.data_address
-    metrics, made = {kind: config[kind]["metric"] for kind in KINDS}, [f"generated-{name}" for name in run.models]
+    metrics: dict[str, str] = {kind: config[kind]["metric"] for kind in KINDS}
+    made = [f"generated-{name}" for name in run.models]
     scores = [_as_scores(findings_of(run, name), metrics) for name in made]
     rows = page_rows.sample_rows(list(run.models), [*map(run.clips, made)], scores, metrics)
     names = sample_names(run)

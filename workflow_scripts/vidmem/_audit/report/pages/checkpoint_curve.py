@@ -15,6 +15,8 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
+from ...._records.checkpoints import CheckpointRow, RunVerdict, number_of
+
 WIDTH = 520
 LEFT = 36
 RIGHT = 512
@@ -51,7 +53,7 @@ class Axes:
         return round(BOTTOM - fraction * (BOTTOM - TOP), 1)
 
 
-def curve_of(training_run: Row, checkpoints: Sequence[Row], samples: pd.DataFrame) -> dict[str, Any]:
+def curve_of(training_run: RunVerdict, checkpoints: Sequence[CheckpointRow], samples: pd.DataFrame) -> dict[str, Any]:
     """What page/curve.svg.j2 draws.
 
     Args:
@@ -59,7 +61,7 @@ def curve_of(training_run: Row, checkpoints: Sequence[Row], samples: pd.DataFram
         samples: its rows of checkpoint_samples.
     """
     unit = training_run["unit"]
-    numbers = [checkpoint[unit] for checkpoint in checkpoints]
+    numbers = [number_of(checkpoint) for checkpoint in checkpoints]
     compared = samples[samples["similarity"].notna()]
     axes = _axes(numbers, compared["similarity"], training_run["baseline"])
     gaps = [axes.x(later) - axes.x(earlier) for earlier, later in pairwise(numbers)]
@@ -74,7 +76,7 @@ def curve_of(training_run: Row, checkpoints: Sequence[Row], samples: pd.DataFram
         "y_ticks": _y_ticks(axes),
         "dots": _dots(compared, unit, axes, min(MAX_SPREAD, column_width / 2)),
         "dot_size": round(float(np.interp(len(compared), [30, 200, 1000], [7, 4.5, 2.6])), 1),
-        "mean_path": _mean_path(checkpoints, unit, axes),
+        "mean_path": _mean_path(checkpoints, axes),
     }
 
 
@@ -119,10 +121,10 @@ def finding_of(sample: Row) -> str:
     return "memorized" if sample["memorized"] else "other"
 
 
-def _mean_path(checkpoints: Sequence[Row], unit: str, axes: Axes) -> str:
+def _mean_path(checkpoints: Sequence[CheckpointRow], axes: Axes) -> str:
     """The line through the means, as path data. It breaks at a checkpoint of which no sample was compared."""
     path = ""
     for has_mean, stretch in groupby(checkpoints, lambda checkpoint: checkpoint["mean_similarity"] is not None):
         if has_mean:
-            path += "M" + "L".join(f"{axes.x(row[unit])} {axes.y(row['mean_similarity'])}" for row in stretch)
+            path += "M" + "L".join(f"{axes.x(number_of(row))} {axes.y(row['mean_similarity'] or 0)}" for row in stretch)
     return path

@@ -11,6 +11,8 @@ from typing import Any, NamedTuple
 
 import numpy as np
 
+from ...._records.checkpoints import CheckpointRow, RunVerdict, number_of
+
 MIN_COLUMNS = 6
 """Room for the first and the last checkpoint, and for all that the answer names."""
 
@@ -39,12 +41,12 @@ class Grid:
         columns: step or epoch -> its row of the verdict's `checkpoints`, in the order of the training.
     """
 
-    training_run: Row
+    training_run: RunVerdict
     columns: dict[int, Row]
     rows: list[GridRow]
 
     @classmethod
-    def of_samples(cls, training_run: Row, checkpoints: Sequence[Row], samples: Sequence[Row]) -> Grid:
+    def of_samples(cls, training_run: RunVerdict, checkpoints: Sequence[CheckpointRow], samples: Sequence[Row]) -> Grid:
         """The grid of all samples, which are rows of checkpoint_samples."""
         unit = training_run["unit"]
         rows: dict[tuple[str, int], GridRow] = {}
@@ -53,7 +55,7 @@ class Grid:
             counts[sample["prompt"], sample[unit]] += 1
             key = sample["prompt"], counts[sample["prompt"], sample[unit]]
             rows.setdefault(key, GridRow(*key, {})).cells[sample[unit]] = sample
-        return cls(training_run, {checkpoint[unit]: checkpoint for checkpoint in checkpoints}, list(rows.values()))
+        return cls(training_run, {number_of(checkpoint): checkpoint for checkpoint in checkpoints}, list(rows.values()))
 
     @property
     def n_cells(self) -> int:

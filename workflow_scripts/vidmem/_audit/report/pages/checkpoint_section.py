@@ -11,6 +11,8 @@ import pandas as pd
 
 from ...._base.clip_table import usable
 from ...._listing.trainers.sample_names import AUTO
+from ...._records.checkpoints import CheckpointRow, RunVerdict
+from ...._records.verdict import Verdict
 from ....errors import VidmemError
 from ...decide.results import Results
 from ..checkpoint_answer import NOT_MEASURED
@@ -33,7 +35,7 @@ Row = Mapping[str, Any]
 
 
 def checkpoint_parts(
-    run: Results, verdict: Row, rows: Sequence[Row], address: Address, room: int, threads: int
+    run: Results, verdict: Verdict, rows: Sequence[Row], address: Address, room: int, threads: int
 ) -> dict[str, Any]:
     """What page/checkpoints.html.j2 shows; {} if the verdict has no checkpoints.
 
@@ -74,11 +76,13 @@ def standalone_curves(folder: Path | str, sample_names: str = AUTO) -> list[str]
     return [_curve_svg(*parts) for model in verdict["models"] for parts in _training_runs(run, verdict, model)]
 
 
-def _curve_svg(training_run: Row, checkpoints: Sequence[Row], samples: pd.DataFrame) -> str:
+def _curve_svg(training_run: RunVerdict, checkpoints: Sequence[CheckpointRow], samples: pd.DataFrame) -> str:
     return render_page(curve_of(training_run, checkpoints, samples), "curve.svg.j2")
 
 
-def _training_runs(run: Results, verdict: Row, model: str) -> Iterator[tuple[Row, list[Row], pd.DataFrame]]:
+def _training_runs(
+    run: Results, verdict: Verdict, model: str
+) -> Iterator[tuple[RunVerdict, list[CheckpointRow], pd.DataFrame]]:
     """Yield each of a model's `training_runs`, with its rows of `checkpoints` and of checkpoint_samples."""
     stated = verdict["models"][model]
     if "training_runs" not in stated:
@@ -92,7 +96,7 @@ def _training_runs(run: Results, verdict: Row, model: str) -> Iterator[tuple[Row
         yield training_run, rows_of_run(stated, training_run), samples[key]
 
 
-def _sections(run: Results, verdict: Row, model: str, rows: Sequence[Row]) -> Iterator[dict[str, Any]]:
+def _sections(run: Results, verdict: Verdict, model: str, rows: Sequence[Row]) -> Iterator[dict[str, Any]]:
     for training_run, checkpoints, samples in _training_runs(run, verdict, model):
         yield {
             "model": verdict["models"][model],

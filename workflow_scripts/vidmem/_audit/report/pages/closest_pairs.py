@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from typing import Any
 
+from ...._records.verdict import Verdict
 from ...decide.results import Results
 from ..closest_pairs import closest_pairs
 from .previews import Address
@@ -14,23 +14,20 @@ SIDE = 224
 """Pixels along the longer side of an image."""
 
 
-def closest_pair_parts(run: Results, verdict: Mapping[str, Any], address: Address, threads: int) -> list[dict[str, Any]]:
+def closest_pair_parts(run: Results, verdict: Verdict, address: Address, threads: int) -> list[dict[str, Any]]:
     """The matches of the terminal, each with its `model` and its two `images`. An image is None if its file is lost."""
-    models = [
-        model | {"name": name}
-        for name, model in verdict["models"].items()
-        if "checkpoints" in model or "possible_steps" in model
-    ]
+    models = {name: model for name, model in verdict["models"].items() if "checkpoints" in model or "possible_steps" in model}
     pairs = []
-    for number, (model, match) in enumerate(closest_pairs(models)):
+    for number, (model, match) in enumerate(closest_pairs(list(models.values()))):
+        name = next(name for name, candidate in models.items() if candidate is model)
         frames = {
-            "training": FrameId(f"corpus-{model['corpus']}", match["training"], match["training_frame"]),
-            "sample": FrameId(f"generated-{model['name']}", match["generated"], match["generated_frame"]),
+            "training": FrameId(f"corpus-{model['corpus']}", match.source, match.source_frame),
+            "sample": FrameId(f"generated-{name}", match.sample, match.sample_frame),
         }
         thumbnails = thumbnails_of(run.frames, list(frames.values()), SIDE, threads)
         images: dict[str, str | None] = dict.fromkeys(frames)
         for side, frame in frames.items():
             if thumbnail := thumbnails.get(frame):
                 images[side] = address(f"closest-{number}-{side}{thumbnail['ending']}", thumbnail["bytes"].tobytes())
-        pairs.append({**match, "model": model["name"], "images": images})
+        pairs.append({**match.to_verdict(), "model": name, "images": images})
     return pairs

@@ -1,4 +1,4 @@
-"""What the report page opens with: the answer, the rates beside those of real items, and what to do next."""
+"""What the report page opens with: the rates beside those of real items, and what to do next."""
 
 from __future__ import annotations
 
@@ -8,11 +8,13 @@ from typing import Any
 
 from ...._base.text import short_name
 from ...._metrics.registry import KINDS, REGIONS
-from ...decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS
+from ...._records.answer import ComparedRate, KindVerdict, MemorizedRate, SampleList
+from ...._records.verdict import ModelVerdict
+from ...decide.answers import INCONCLUSIVE, REPLAYS
 from ...decide.recall import Recall
-from ..headlines import answer_text, pooled_label
-from ..notes import Model, contested_in_words, rare_scenes_in_words
-from ..outcome import leading_answer
+from ..answer_words import pooled_label
+from ..closest_pairs import strongest_of
+from ..notes import contested_in_words, rare_scenes_in_words
 from ..phrases import is_of_images, part_of
 from ..training_to_fix import KEEP_ONE, MERGE
 
@@ -23,88 +25,72 @@ WEAK_BOUND = 0.1
 """An audit that would not have shown this memorization rate does not clear a model. Some 30 samples reach it."""
 
 
-def answer_of(model: Model) -> tuple[str, str]:
-    """The answer word that leads, and the answer on a model in a few sentences."""
-    word, kind = leading_answer(model)
-    found = model[kind]
-    name = f"“{model['label']}”"
-    if "training_runs" in model:
-        name += ", over all steps,"
-    what = {"motion": "the motion of training videos", "regions": "regions of training data"}.get(kind, "training data")
-    if word == REPLAYS:
-        return word, f"{name} {'has memorized' if kind == 'content' else 'copies'} {what}. {answer_text(found)}"
-    if word == NO_EVIDENCE:
-        searched = "the searched part of its training data" if part_of(model) else what
-        return word, f"This audit found no evidence that {name} copies {searched}. {answer_text(found)}"
-    why = found.get("text") or answer_text(found)  # the advice beside it has the remedy
-    if kind != "content":
-        why += f" By content: {answer_text(model['content'])}"
-    return word, f"It is unclear whether {name} copies {what}. {why}"
-
-
-def to_review(model: Model) -> list[str]:
+def to_review(model: ModelVerdict) -> list[str]:
     """The samples that the answer does not count, but that may be memorized: a few sentences for each reason."""
-    memorized = model["content"].get("memorized", {})
-    reasons = {"contested": contested_in_words(model), "rare_scenes": rare_scenes_in_words(model)}
+    memorized = model["content"].get("memorized")
+    reasons: dict[SampleList, str] = {"contested": contested_in_words(model), "rare_scenes": rare_scenes_in_words(model)}
     if model["content"]["answer"] != REPLAYS:
-        reasons = {"unverified": "A sample that is memorized but not verified may be a false positive."} | reasons
+        reasons = {"unverified": "A sample that is memorized but not verified may be a false positive.", **reasons}
     texts = []
     for key, reason in reasons.items():
-        if (samples := memorized.get(key)) and samples["n"]:
-            names = [short_name(match.get("generated_file") or match["generated"], 40) for match in samples["worst"][:NAMED]]
+        if memorized and (samples := memorized.get(key)) and samples["n"]:
+            names = [short_name(match.sample_name, 40) for match in strongest_of(samples)[:NAMED]]
             more = f" and {samples['n'] - len(names):,} more" * (samples["n"] > len(names))
             texts.append(f"{reason} Review {', '.join(names)}{more}.")
     return texts
 
 
-def rates_of(models: Sequence[Model]) -> tuple[list[str], list[tuple[str, bool, list[Any]]]]:
+def rates_of(models: Sequence[ModelVerdict]) -> tuple[list[str], list[tuple[str, bool, list[Any]]]]:
     """The columns of the table of rates, and its rows: a label, whether they are real items, and a rate or None for each."""
-    has_copies = all((model["content"].get("findings") or {}).get("copies") for model in models)
+    has_copies = all(findings and findings.get("copies") for findings in (model["content"].get("findings") for model in models))
     has_memorized = has_copies and all("memorized" in model["content"] for model in models)
     has_motion = any(model["motion"]["share"] is not None for model in models)
 
-    def cells(model: Model) -> list[tuple[Any, Any]]:
-        if has_memorized:
-            found = [_memorized(model["content"]["memorized"]), _with_baseline(model["content"]["findings"]["copies"])]
-        elif has_copies:  # a verdict of 0.3.0
-            found = [_with_baseline(model["content"]["findings"][name]) for name in ("copies", "same_scene")]
+    def cells(model: ModelVerdict) -> list[tuple[Any, Any]]:
+        content = model["content"]
+        findings = content.get("findings")
+        if findings and has_memorized:
+            by_content = [_memorized(content["memorized"]), _with_baseline(findings["copies"])]
+        elif findings and has_copies:  # a verdict of 0.3.0
+            by_content = [_with_baseline(findings["copies"]), _with_baseline(findings["same_scene"])]
         else:
-            found = [_flagged(model["content"])]
-        return found + [_flagged(model["motion"])] * has_motion
+            by_content = [_flagged(content)]
+        return by_content + [_flagged(model["motion"])] * has_motion
 
     rows = [(pooled_label(model), False, [rate for rate, _ in cells(model)]) for model in models]
     for corpus, model in (corpora := {model["corpus"]: model for model in models}).items():
         if any(real := [baseline for _, baseline in cells(model)]):
             things = "images" if is_of_images(model) else "videos"
-            is_of_training = (model["content"]["held_out"] or {"source": "training"}).get("source") == "training"
-            whose = "training set" if is_of_training else "held out"
+            held_out = model["content"]["held_out"]
+            whose = "training set" if not held_out or held_out.get("source") == "training" else "held out"
             rows.append((f"Real {things} ({f'{corpus}; ' * (len(corpora) > 1)}{whose})", True, real))
-    by_content = ["Memorized", "Copies"] if has_memorized else ["Copies", "Same scene"] if has_copies else ["Content"]
-    return [*by_content, *["Motion"] * has_motion], rows
+    columns = ["Memorized", "Copies"] if has_memorized else ["Copies", "Same scene"] if has_copies else ["Content"]
+    return [*columns, *["Motion"] * has_motion], rows
 
 
-def _memorized(memorized: Mapping[str, Any]) -> tuple[Any, Any]:
+def _memorized(memorized: MemorizedRate) -> tuple[Any, Any]:
     """The rate of memorized samples. The real items set its threshold, so they have no rate of their own."""
     return {**memorized, "share": memorized["rate"]}, {"words": "used to calibrate"} if "test" in memorized else None
 
 
-def _with_baseline(rates: Mapping[str, Any] | None) -> tuple[Any, Any]:
+def _with_baseline(compared: ComparedRate | None) -> tuple[Any, Any]:
     """A rate of samples and its baseline, as the cells of the table."""
-    rate, baseline = (found and {**found, "share": found["rate"]} for found in (rates, rates and rates["baseline"]))
+    rates = compared, compared["baseline"] if compared else None
+    rate, baseline = ({**rate, "share": rate["rate"]} if rate else None for rate in rates)
     return rate, baseline
 
 
-def _flagged(found: Mapping[str, Any]) -> tuple[Any, Any]:
+def _flagged(by_kind: KindVerdict) -> tuple[Any, Any]:
     """The rate of flagged samples by one kind, and its baseline. A verdict without verification has only the rate by score."""
-    if "per_sample" not in found:
-        return found, found["held_out"]
-    return _with_baseline(found.get("beyond_input", found["per_sample"]))
+    if "per_sample" not in by_kind:
+        return by_kind, by_kind["held_out"]
+    return _with_baseline(by_kind.get("beyond_input", by_kind["per_sample"]))
 
 
-def advice(models: Sequence[Model], to_fix: Sequence[Mapping[str, Any]]) -> list[str]:
+def advice(models: Sequence[ModelVerdict], to_fix: Sequence[Mapping[str, Any]]) -> list[str]:
     """What to do next, in sentences. `to_fix` has the rows of tables/training_to_fix.csv."""
     answers = [model[kind] for model in models for kind in (*KINDS, REGIONS) if kind in model]
-    if any(found["answer"] == REPLAYS for found in answers):
+    if any(answer["answer"] == REPLAYS for answer in answers):
         duplicated = [*dict.fromkeys(row["file"] or row["clip_id"] for row in to_fix if row["action"] in (KEEP_ONE, MERGE))]
         check = "Check the pairs below, and hold the model back."
         others = "take an earlier checkpoint, or train with fewer repeats or more data."
@@ -120,7 +106,7 @@ def advice(models: Sequence[Model], to_fix: Sequence[Mapping[str, Any]]) -> list
         remove = f"The training data repeats {named}{more}: {', '.join(needed)}, and train again."
         return [check, remove, *[f"For the other items, {others}"] * (len(to_fix) > len(duplicated))]
     if remedies := [
-        found.get("remedy", "Look at the closest pairs below.") for found in answers if found["answer"] == INCONCLUSIVE
+        answer.get("remedy", "Look at the closest pairs below.") for answer in answers if answer["answer"] == INCONCLUSIVE
     ]:
         return [*dict.fromkeys(remedies)]
     # More samples do not make up for a low recall.
@@ -135,7 +121,7 @@ def advice(models: Sequence[Model], to_fix: Sequence[Mapping[str, Any]]) -> list
     return [first, "Keep verdict.json: vidmem gate compares the next model with it."]
 
 
-def over_training(models: Mapping[str, Model], about: Mapping[str, Mapping[str, Any]]) -> dict[str, Any] | None:
+def over_training(models: Mapping[str, ModelVerdict], about: Mapping[str, Mapping[str, Any]]) -> dict[str, Any] | None:
     """The `steps` of the checkpoints of one training, and a series of `rates` for each column; None without several.
 
     Folders of samples count as checkpoints if their names differ only in the number of a step.

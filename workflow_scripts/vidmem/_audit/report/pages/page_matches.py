@@ -16,6 +16,7 @@ from ...._base.clip_table import usable
 from ...._base.identity import video_of
 from ...._datasets.recording import Recording
 from ...._metrics.registry import KINDS, WOFS, metric_of
+from ...._records.match import Match
 from ....errors import ClipError, VidmemError
 from ...decide.review import contents_of
 from ...extract.clip_features import ClipFeatures
@@ -49,7 +50,7 @@ def add_places(rows: Sequence[Row], matches: pd.DataFrame) -> None:
         segments.setdefault((one["model"], one["kind"], one["generated_id"], one["training_id"]), []).append(one)
     for one, *others in segments.values():
         row = known[one["model"], one["generated_id"]]
-        place = {"where": match_sentence(one), "span": _span_of(one)}
+        place = {"where": match_sentence(Match.from_row(one)), "span": _span_of(one)}
         if further := [other for other in others if other["flagged"] and other["duration_s"] > 0]:
             place["further_spans"] = [*map(_span_of, further)]
         if (own := row[one["kind"]]) and own["match"] == one["training_id"]:
@@ -193,7 +194,7 @@ def timelines(run: Run, matches: pd.DataFrame) -> list[dict[str, Any]]:
             segments = [
                 {"left": 100 * (one["training_s"] + min(0, one["duration_s"] * one["speed"])) / end,
                  "width": 100 * one["duration_s"] * abs(one["speed"]) / end,
-                 "kind": one["kind"], "words": f"{match_sentence(one)}, by {one['kind']}, {one['score']:.2f}"}
+                 "kind": one["kind"], "words": f"{match_sentence(Match.from_row(one))}, by {one['kind']}, {one['score']:.2f}"}
                 for one in own.nlargest(SEGMENTS, "score").sort_values("training_s").to_dict("records")
             ]  # fmt: skip
             found.append({"file": own["training_file"].iloc[0], "end": end, "segments": segments, "count": len(own)})

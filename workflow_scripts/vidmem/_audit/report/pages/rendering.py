@@ -16,13 +16,14 @@ from jinja2.utils import htmlsafe_json_dumps
 
 from ...._base.text import DIRECTION_MARKS, clock, percent, short_name
 from ...._metrics.registry import METRICS
-from ..headlines import answer_text, pooled_label
+from ...._records.match import Match
+from ..answer_words import answer_text, page_answer, pooled_label
 from ..notes import merged_notes, notes_on, steps_question
-from ..phrases import THREE_WORDS, THREE_WORDS_INTRODUCTION, is_of_images, match_sentence
+from ..phrases import THREE_WORDS, THREE_WORDS_INTRODUCTION, is_of_images, match_sentence, region_sentence
 from ..statement import out_of_scope
-from ..summary import common_to, notes_of, region_sentence, thresholds_in_words
+from ..summary import common_to, notes_of, thresholds_in_words
 from .browser_trials import browser_trials
-from .first_screen import advice, answer_of, over_training, rates_of, to_review
+from .first_screen import advice, over_training, rates_of, to_review
 
 PAGE = Path(__file__).parent / "page"
 HEIGHT = 64
@@ -80,9 +81,11 @@ def _environment() -> jinja2.Environment:
     environment = jinja2.Environment(
         loader=loader, autoescape=True, trim_blocks=True, lstrip_blocks=True, undefined=jinja2.StrictUndefined
     )
-    environment.filters |= {"percent": percent, "region_sentence": region_sentence, "clock": clock, "place": match_sentence}
+    environment.filters |= {"percent": percent, "clock": clock}
+    environment.filters["place"] = lambda stored: match_sentence(Match.from_verdict(stored))
+    environment.filters["region_sentence"] = lambda stored: region_sentence(Match.from_verdict(stored))
     environment.filters |= {"to_review": to_review, "short_name": short_name, "pooled_label": pooled_label}
-    environment.filters |= {"answer": answer_of, "rates": rates_of, "advice": advice, "over_training": over_training}
+    environment.filters |= {"answer": page_answer, "rates": rates_of, "advice": advice, "over_training": over_training}
     environment.filters |= {"answer_text": answer_text, "notes": notes_on, "steps_question": steps_question, "packed": packed}
     environment.filters |= {"merged_notes": merged_notes, "note_texts": notes_of, "common": common_to}
     environment.filters |= {"thresholds": thresholds_in_words, "out_of_scope": out_of_scope}

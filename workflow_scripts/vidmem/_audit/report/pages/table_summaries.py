@@ -18,7 +18,6 @@ from ..exhibits.detection import steps_read
 from ..exhibits.table_words import CHANCE_AUC, below_chance_note
 from ..rate_tables import HELD_OUT
 from ..statement import duplication_words, prompts_asked, repeated
-from ..summary import SHOWN
 
 
 def findings(
@@ -177,7 +176,7 @@ def calibrated(table: pd.DataFrame, shares: pd.DataFrame, metrics: Mapping[str, 
         for kind in (kind for kind, metric in metrics.items() if metric == row["metric"]):
             chance = real.loc[row["corpus"]] if row["corpus"] in real.index else pd.Series({f"{kind}_share": None})
             corpus = f", corpus “{row['corpus']}”" * (rows["corpus"].nunique() > 1)
-            said.append(f"{SHOWN[kind].capitalize()}{corpus}: {_calibrated(row, kind, chance)}")
+            said.append(f"{kind.capitalize()}{corpus}: {_calibrated(row, kind, chance)}")
     moves = rows.loc[rows["metric"] == metrics.get("motion"), "recall"].notna().any()
     return said + (_on_transfers(rows, metrics["motion"]) if moves else [])
 
@@ -295,7 +294,7 @@ def _removed(row: Mapping[str, Any], kind: str) -> list[str]:
             return []
         counts.append(f"{round(share * total)} of {total} {side} ({percent(low)} to {percent(high)})")
     judged = "a significant change" if row[f"{kind}_p"] < 0.05 else "not significant with this many prompts"
-    return [f"{SHOWN[kind].capitalize()}: {counts[0]}, and {counts[1]}; {judged}."]
+    return [f"{kind.capitalize()}: {counts[0]}, and {counts[1]}; {judged}."]
 
 
 def inverted(images: pd.DataFrame, names: Mapping[str, str]) -> list[str]:

@@ -1,0 +1,192 @@
+"""The record of a match: a sample, the training item that it comes closest to, and what the audit says of the pair.
+
+Released files spell some fields otherwise. A field's declaration names these spellings, and only the functions of this module
+use them. To add a column to tables/matches.csv, declare a field with `csv`. It takes the value of the column of the same name
+in the table of findings, unless _audit/report/match_rows.py computes one.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, fields
+from typing import Any, NewType
+
+StoredMatch = NewType("StoredMatch", Mapping[str, Any])
+"""A match as verdict.json spells it. Read it with `Match.from_verdict`."""
+DIGITS = 6
+"""Decimal places of a score or a time in a verdict."""
+
+
+def _field(default: Any, csv: str = "", json: str = "", is_optional: bool = False) -> Any:
+    """A field of a match.
+
+    Args:
+        csv: its column in tables/matches.csv; '' if the table lacks it.
+        json: its key in the matches of a verdict; '' if these lack it.
+        is_optional: whether a verdict leaves the key out while the field has its default.
+    """
+    return field(default=default, metadata={"csv": csv, "json": json, "is_optional": is_optional})
+
+
+@dataclass(frozen=True, kw_only=True, slots=True)
+class Match:
+    """A sample and a training item, compared by one kind of memorization. Names, captions and prompts are untrusted text."""
+
+    model: str = _field("", csv="model")
+    """Name of the model that made the sample."""
+    kind: str = _field("", csv="kind")
+    """What was compared: `content` or `motion`."""
+    sample_file: str = _field("", csv="generated_file", json="generated_file", is_optional=True)
+    """File of the sample, as its folder or list names it. Without a file, the table has the clip id."""
+    sample_s: float | None = _field(None, csv="generated_s", json="generated_s", is_optional=True)
+    """Start of the matching segment in the sample, in seconds. An image has none."""
+    source_file: str = _field("", csv="training_file", json="training_file", is_optional=True)
+    """File or URL of the training item, as its folder or list names it. Without a file, the table has the clip id."""
+    source_s: float | None = _field(None, csv="training_s", json="training_s", is_optional=True)
+    """Start of the segment in the training file, in seconds. An image has none."""
+    duration_s: float | None = _field(None, csv="duration_s", json="duration_s", is_optional=True)
+    """Length of the segment in the sample, in seconds. It is 0 for [one moment](methods/whole-videos.md#seconds).
+    `ofs_k` and `wofs_k` match `k` frame pairs, and an audit of windows matches one frame by content."""
+    score: float = _field(math.nan, csv="score", json="score")
+    """Score of the pair by the verdict's metric. A sample without a match has none."""
+    flagged: bool = _field(False, csv="flagged", json="flagged")
+    """Whether the pair is [similar enough to deserve a look](tables.md#how-a-pair-is-judged)."""
+    threshold: float = _field(math.nan, csv="threshold")
+    """The score from which a pair is flagged."""
+    speed: float | None = _field(None, csv="speed", json="speed", is_optional=True)
+    """Seconds of the training video in a second of the sample. It is negative for a copy that runs backwards."""
+    view: str = _field("", csv="view", json="view")
+    """The transform under which the pair matches: `cropped`, `squashed`, `padded` or `mirrored`; empty for none."""
+    sample: str = _field("", csv="generated_id", json="generated")
+    """Clip id of the sample."""
+    source: str = _field("", csv="training_id", json="training")
+    """Clip id of the training item; empty if the sample has no match."""
+    reason: str = _field("", csv="reason")
+    """Why there is no match, refinement or verification, or what else explains the finding: a template, a person's decision,
+    a scene that few training files have, or [a rival](methods/sources.md#samples-that-fail-only-at-their-rivals)."""
+    verified: bool | None = _field(None, csv="verified", json="verified", is_optional=True)
+    """Whether the pixels show a copy. A verdict leaves it out for motion and regions, which are not verified."""
+    grade: str = _field("", csv="grade")
+    """The first that applies of `verified`, `template`, `same scene`, `flagged` and `worth a look`; else empty."""
+    finding: str = _field("", csv="finding")
+    """By content, `copy`, `same scene` or `unrelated`; empty by motion."""
+    tested: bool = _field(False, csv="tested")
+    """Whether the verifier has compared the pixels of the pair."""
+    memorized: bool = _field(False, csv="memorized", json="memorized")
+    """Whether the sample [reproduces one particular source](tables.md#how-a-pair-is-judged)."""
+    training_source: str = _field("", csv="training_source")
+    """The recording, person or episode of the training file; the file itself if none is known."""
+    versions: int = _field(0, csv="versions", json="versions", is_optional=True)
+    """Training files that show its [picture or shot](methods/versions.md), itself among them. A list's column `copies` does
+    not count. The table has no number if they were not sought, as for a weak match. A verdict has it only above 1."""
+    more_versions: bool = _field(False, csv="more_versions", json="more_versions", is_optional=True)
+    """Whether the training item has further versions that were not tested."""
+    reason_code: str = _field("", csv="reason_code")
+    """[The code](#reason-codes) of `reason`, for programs."""
+
+    sample_frame: int = _field(-1, json="generated_frame")
+    """The frame of the sample that gave the score."""
+    source_frame: int = _field(-1, json="training_frame")
+    """The frame of the training item that gave the score."""
+    prompt: str = _field("", json="prompt")
+    """The prompt of the sample."""
+    caption: str = _field("", json="caption")
+    """The caption of the training item."""
+    copies: int = _field(0, json="copies")
+    """How often training saw the item, as its list or folder states."""
+    preset: str = _field("", json="preset")
+    """The descriptors or the optical flow that the score was computed from."""
+    search: str = _field("", json="search")
+    """How the training data was searched, such as `exact`."""
+    template: int = _field(0, json="shared", is_optional=True)
+    """Training items that share the template which explains the match, such as a watermark."""
+    scene: bool = _field(False, json="scene", is_optional=True)
+    """Whether the pair is known to show the same scene, and to be no copy."""
+    is_regularization: bool = _field(False, json="regularization", is_optional=True)
+    """Whether the training item is a regularization image."""
+    checkpoint: str = _field("", json="checkpoint", is_optional=True)
+    """The checkpoint that made the sample, such as `step 500`, if the name of its file states one."""
+
+    sample_box: Sequence[float] | None = _field(None, json="generated_box", is_optional=True)
+    """For regions: left, top, width and height of the matching region in the sample, as fractions of the frame."""
+    source_box: Sequence[float] | None = _field(None, json="training_box", is_optional=True)
+    """For regions: the same in the training item."""
+    source_span_s: Sequence[float] | None = _field(None, json="training_seconds", is_optional=True)
+    """For regions: the first and the last matching second of the training file. An image and an unflagged pair have none."""
+    sample_span_s: Sequence[float] | None = _field(None, json="generated_seconds", is_optional=True)
+    """For regions: the same in the sample."""
+    sample_region: str = _field("", json="place", is_optional=True)
+    """For regions: `generated_box` in words."""
+    source_region: str = _field("", json="part", is_optional=True)
+    """For regions: `training_box` in words."""
+    inliers: int | None = _field(None, json="inliers", is_optional=True)
+    """For regions: the matched keypoints that agree on one translation, rotation and scale."""
+
+    counted: bool = _field(False)
+    """Whether this match stands for its sample in the rates. Exactly one does, for each kind."""
+    decision: str = _field("")
+    """A person's decision on the pair: `copy`, `same scene` or `unrelated`."""
+    dismissed: bool = _field(False)
+    """Whether a person has taken the pair out of the rates."""
+    contested: bool = _field(False)
+    """Whether the pair is named for review, because only a rival in the training data keeps it from being a copy."""
+    rare_scene: bool = _field(False)
+    """Whether the pair shows a scene that few training files have."""
+
+    @property
+    def sample_name(self) -> str:
+        """What people know the sample by: its file, or else its id."""
+        return self.sample_file or self.sample
+
+    @property
+    def source_name(self) -> str:
+        """What people know the training item by: its file, or else its id."""
+        return self.source_file or self.source
+
+    def to_row(self) -> dict[str, Any]:
+        """Its row in tables/matches.csv, by column. A number that it lacks is None or NaN."""
+        row = {column: getattr(self, name) for name, column in CSV_COLUMNS.items()}
+        names = {"generated_file": self.sample_name, "training_file": self.source_name}
+        return row | names | {"verified": bool(self.verified), "versions": self.versions or None}
+
+    @classmethod
+    def from_row(cls, row: Mapping[str, Any]) -> Match:
+        """The match of a row of tables/matches.csv. Columns that its release did not have get their defaults."""
+        values = {name: row[column] for name, column in CSV_COLUMNS.items() if column in row}
+        values["versions"] = int(values["versions"]) if values.get("versions", 0) > 0 else 0  # an empty cell is NaN
+        return cls(
+            **values, scene=row.get("grade") == "same scene", is_regularization=row.get("reason_code") == "regularization"
+        )
+
+    def to_verdict(self) -> StoredMatch:
+        """The match as verdict.json spells it."""
+        stored = {}
+        for name, key in JSON_KEYS.items():
+            value = getattr(self, name)
+            if name not in _LEFT_OUT or value not in _LEFT_OUT[name]:
+                stored[key] = _rounded(value) if isinstance(value, float) else value
+        return StoredMatch(stored | {FORMER_FLAGGED: self.flagged})
+
+    @classmethod
+    def from_verdict(cls, stored: StoredMatch) -> Match:
+        """The match that a verdict of any release lists. It knows neither its model nor its kind."""
+        values = {name: stored[key] for name, key in JSON_KEYS.items() if key in stored}
+        values = {name: math.nan if value is None else value for name, value in values.items()}
+        return cls(**{"flagged": stored.get(FORMER_FLAGGED, False), **values})
+
+
+def _rounded(number: float) -> float | None:
+    return None if math.isnan(number) else round(float(number), DIGITS)
+
+
+CSV_COLUMNS = {declared.name: declared.metadata["csv"] for declared in fields(Match) if declared.metadata["csv"]}
+"""Field -> its column in tables/matches.csv, in the order of the table."""
+JSON_KEYS = {declared.name: declared.metadata["json"] for declared in fields(Match) if declared.metadata["json"]}
+"""Field -> its key in the matches of a verdict."""
+FORMER_FLAGGED = "memorised"
+"""The key under which the first releases stored `flagged`. A verdict still has it, and it does not mean `memorized`."""
+_LEFT_OUT = {declared.name: (declared.default,) for declared in fields(Match) if declared.metadata["is_optional"]} | {
+    "versions": (0, 1)
+}
+"""Field -> the values with which a verdict does not state it."""
