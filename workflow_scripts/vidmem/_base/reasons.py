@@ -1,14 +1,14 @@
 """Reasons: a text for people, and beside it the codes that decisions read. Standard library only.
 
-A `Reason` is a string, so it goes wherever the public API has plain text. Any other text counts as a reason with the code OTHER.
-Formatting a reason gives plain text, and so do JSON and pandas. So combine reasons with `joined` and `Reason.around`, and store
-them with `reason_cells`.
+A `Reason` is a string, so it goes wherever the public API has plain text. Any other text is a reason with the code OTHER.
+Formatting a reason gives plain text, and so do JSON and pandas. So combine reasons with `joined`, `reworded` or
+`Reason.around`. Put them into a table with `reason_cells`, and into JSON with `storable`.
 """
 
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from enum import StrEnum, auto
 from typing import TYPE_CHECKING, Any
 
@@ -114,16 +114,18 @@ class Code(StrEnum):
     # What became of an item or a pair in a comparison
     NOT_RESCORED = auto()
     """The match keeps the score of the first pass, because a file could not be read again."""
+    OTHER_SIZE = auto()
+    """The pixel rules of other papers do not apply, because the images differ in size."""
     NOT_COMPARED = auto()
     """The item, or a part of it, was not compared."""
     LEAK = auto()
     """The item, or its example, shares footage with the other set."""
     BOTH_STAY = auto()
-    """Neither of two duplicates can stand for the other. The detail says why."""
+    """Neither of two duplicates can stand for the other."""
     CONFIRMED = auto()
     """A person has confirmed the finding on a pair."""
     OVERRULED = auto()
-    """A person has changed the finding on a pair. The detail names both findings."""
+    """A person has changed the finding on a pair."""
 
     # Why a split puts an item where it does
     BRIDGE = auto()
@@ -178,7 +180,7 @@ def joined(*reasons: str | None) -> str:
         return ""
     details = {code: detail for reason in reversed(given) for code, detail in _details_of(reason).items()}
     if code_of(given[0]) is Code.UNREAD:  # outputs list such files under a heading, with all else that their rows say
-        details[Code.UNREAD] = SEPARATOR.join([details[Code.UNREAD], *given[1:]])
+        details[Code.UNREAD] = SEPARATOR.join([details.get(Code.UNREAD, given[0]), *given[1:]])
     return Reason((code for reason in given for code in codes_of(reason)), SEPARATOR.join(given), details)
 
 
@@ -207,7 +209,7 @@ def _details_of(reason: str) -> Mapping[Code, str]:
 
 
 def reason_cells(reason: str) -> dict[str, str]:
-    """A reason as plain texts in REASON_COLUMNS, for a row of a table or for JSON."""
+    """A reason as plain texts in REASON_COLUMNS, for a row of a table."""
     details = _details_of(reason)
     return {
         "reason": str(reason),
@@ -216,10 +218,9 @@ def reason_cells(reason: str) -> dict[str, str]:
     }
 
 
-def reason_columns(reasons: Iterable[str]) -> dict[str, list[str]]:
-    """Some reasons as the REASON_COLUMNS of a table."""
-    rows = [reason_cells(reason) for reason in reasons]
-    return {column: [row[column] for row in rows] for column in REASON_COLUMNS}
+def reason_columns(reasons: Collection[str]) -> dict[str, list[str]]:
+    """Some reasons as the columns `reason` and `reason_code` of a table that needs no details."""
+    return {"reason": [*map(str, reasons)], "reason_code": [SEPARATOR.join(codes_of(reason)) for reason in reasons]}
 
 
 def reason_in(row: Mapping[str, Any]) -> str:
@@ -235,6 +236,25 @@ def reasons_in(table: pd.DataFrame) -> list[str]:
     """The reason of each row of a table; see reason_in. To test many rows, use is_mainly or mentions."""
     columns = [column for column in REASON_COLUMNS if column in table]
     return [reason_in(dict(zip(columns, cells))) for cells in zip(*(table[column].tolist() for column in columns))]
+
+
+def storable(value: Any) -> Any:
+    """A value for JSON, in which each Reason has become the object of its cells. Load it with the hook `restored`.
+
+    >>> text = json.dumps(storable({"faults": [Reason(Code.MASK, "a mask"), "plain"]}))
+    >>> [code_of(fault).value for fault in json.loads(text, object_hook=restored)["faults"]]
+    ['mask', 'other']
+    """
+    if isinstance(value, Reason):
+        return reason_cells(value)
+    if isinstance(value, dict):
+        return {key: storable(inner) for key, inner in value.items()}
+    return [*map(storable, value)] if isinstance(value, list | tuple) else value
+
+
+def restored(value: Any) -> Any:
+    """The reason of which `storable` has made an object. Any other value comes back as it is."""
+    return reason_in(value) if isinstance(value, dict) and value.keys() == {*REASON_COLUMNS} else value
 
 
 def is_mainly(table: pd.DataFrame, *codes: Code) -> pd.Series:
