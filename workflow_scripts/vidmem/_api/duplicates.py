@@ -165,4 +165,4 @@ def _search(
         answer = json.loads((root / ("split.json" if "split" in config else "duplicates.json")).read_text(encoding="utf-8"))
         texts = dict.fromkeys(("file", "example", "reason"), str)
         files = load_csv(root / (SPLIT_FILES if "split" in config else FILES), dtype=texts)
-        return Duplicates(items, pairs, captions, answer, files)
+        return Duplicates(items.drop(columns="reason_code"), pairs.drop(columns="reason_code"), captions, answer, files)

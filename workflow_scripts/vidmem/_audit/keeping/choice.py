@@ -12,6 +12,7 @@ import pandas as pd
 
 from ..._base.groups import both_ways, components
 from ..._base.machine.faults import suppress_file_faults
+from ..._base.reasons import Code, Reason
 from ..._datasets.contents import content_at
 from ..._datasets.items.item import Place
 from ..._listing.examples.assembly import Part
@@ -202,7 +203,7 @@ class Keeping:
             clause = f"{self._files[one]} is {words} {self._files[partner]}"
             clauses.setdefault(words, clause)
             self.why_both.setdefault(partner, f"it stays, because {clause}")
-        self._pairs.note(name, other, DUPLICATE, BOTH_STAY + "; ".join(clauses.values()))
+        self._pairs.note(name, other, DUPLICATE, Reason(Code.BOTH_STAY, BOTH_STAY + "; ".join(clauses.values())))
 
 
 def _end_of(following: dict[str, str], name: str) -> str:

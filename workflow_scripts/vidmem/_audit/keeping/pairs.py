@@ -8,6 +8,7 @@ from typing import Any, NamedTuple, Protocol
 import numpy as np
 import pandas as pd
 
+from ..._base.reasons import Code, Reason, reason_columns
 from ..decide.review import Decided
 from ..footage.shared_footage import DUPLICATE, INTRO, NEAR, OVERLAP, Shared, Span
 from ..footage.versions import Versions
@@ -18,6 +19,7 @@ PAIR_TYPES = {"query": "str", "other": "str", "relation": "str", "reason": "str"
     ("score", *Span._fields, "own_s", "other_own_s"), "float64"
 )
 """A table of pairs, with a row for each shared span. See _audit.footage.shared_footage.Shared; `score` is their GSSCD."""
+REASON_TYPES = {"reason": "str", "reason_code": "str"}
 LEAKING = DUPLICATE, OVERLAP, NEAR
 """Relations that are a leak between two sets. There the harm is to miss one, so a doubt counts."""
 MAX_LOST_S = 0.5
@@ -82,8 +84,8 @@ class Pairs:
             return row
         was = COPY if row["relation"] in (DUPLICATE, OVERLAP) else row["relation"]
         if word == was:
-            return row | {"reason": DECIDED + word}
-        row = row | {"reason": f"{DECIDED}{word}, not {row['relation']}"}
+            return row | {"reason": Reason(Code.CONFIRMED, DECIDED + word)}
+        row = row | {"reason": Reason(Code.OVERRULED, f"{DECIDED}{word}, not {row['relation']}")}
         if word != COPY:
             return row | {"relation": word, "own_s": np.inf, "other_own_s": np.inf}
         lengths = self._seconds[[row["query"], row["other"]]]
@@ -126,5 +128,6 @@ class Pairs:
         yield from self._rows.get((other, name), ())
 
     def table(self) -> pd.DataFrame:
-        """All pairs so far, as a table of PAIR_TYPES."""
-        return pair_table([row for rows in self._rows.values() for row in rows])
+        """All pairs so far, as a table of PAIR_TYPES with the further column `reason_code`."""
+        rows = [row for of_pair in self._rows.values() for row in of_pair]
+        return pair_table(rows).assign(**reason_columns([row["reason"] for row in rows])).astype(REASON_TYPES)

@@ -10,20 +10,22 @@ import numpy as np
 import pandas as pd
 
 from ..._base.clip_table import is_usable
+from ..._base.reasons import Code, Reason, is_mainly, joined, reason_columns, reasons_in
 from ..._datasets.items.roles import SIDE_FILES
 from ..._listing.examples.assembly import Part
 from ..decide.review import Decided
 from ..footage.shared_footage import DUPLICATE, INTRO, NEAR, OVERLAP, SCENE
 from ..verify.grades import UNRELATED
-from .choice import BOTH_STAY, Keeping
+from .choice import Keeping
 from .leaks import VERBS, find_leaks
 from .pairs import LEAKING, NOT_COMPARED, Judge, Pairs
 
 TRAINING, AGAINST = "training", "against"
 ITEM_COLUMNS = ["file", "set", "keep", "group", "reason", "leak", "seconds", "repeats", "caption", "status", "id"]
-ITEM_COLUMNS += ["example", "label", "conflict"]
+ITEM_COLUMNS += ["example", "label", "conflict", "reason_code"]
 SPAN = ["start_s", "end_s", "other_start_s", "other_end_s"]
 PAIR_COLUMNS = ["file", "set", "other_file", "other_set", "relation", "leak", "score", *SPAN, "reason", "id", "other_id"]
+PAIR_COLUMNS += ["reason_code"]
 RELATIONS = DUPLICATE, OVERLAP, NEAR, INTRO, NOT_COMPARED, SCENE, UNRELATED
 """In the order of the table."""
 ON_ONE_SIDE = *LEAKING, NOT_COMPARED
@@ -60,14 +62,14 @@ def duplicate_tables(
 
     leaks = find_leaks(pairs, {*items.index.difference(own.index)})
     leaking_part = {parts[name].example: files[name] for name in leaks}
-    dropped = {
-        name: f"a leak: it belongs with {leaking_part[example]}"
+    dropped: dict[str, str] = {
+        name: Reason(Code.LEAK, f"a leak: it belongs with {leaking_part[example]}")
         for name, example in own["example"].items()
         if example in leaking_part
     }
     groups: dict[str, str] = {}
     for name, (relation, other) in sorted(leaks.items()):
-        dropped[name] = f"a leak: it {VERBS[relation]} {files[other]} of the other set"
+        dropped[name] = Reason(Code.LEAK, f"a leak: it {VERBS[relation]} {files[other]} of the other set")
         if relation == DUPLICATE:
             groups[name] = groups.setdefault(other, files[name])
 
@@ -82,20 +84,22 @@ def duplicate_tables(
     items["keep"] = ~items.index.isin(dropped.keys())
     items["group"] = [groups.get(name, "") for name in items.index]
     items["conflict"] = [conflicts.get(name, "") for name in items.index]
-    items["reason"] = ["; ".join(filter(None, (reasons.get(name), unread))) for name, unread in items["reason"].items()]
+    with_unread = [joined(reasons.get(name), unread) for name, unread in zip(items.index, reasons_in(items))]
+    items = items.assign(**reason_columns(with_unread))
     items = items.reset_index().sort_values(["set", "file"], ascending=[False, True], ignore_index=True)[ITEM_COLUMNS]
     return Tables(items, table, _captions(items[(items["set"] == TRAINING) & items["keep"]]))
 
 
 def _conflicts(keeping: Keeping, pairs: pd.DataFrame) -> dict[str, str]:
     """Clip id -> in what it contradicts a kept duplicate, with the name of that one."""
-    found: dict[str, str] = {}
-    for pair in pairs[pairs["relation"] == DUPLICATE].itertuples():
+    conflicts: dict[str, str] = {}
+    duplicates = pairs[pairs["relation"] == DUPLICATE]
+    for pair, both_stay in zip(duplicates.itertuples(), is_mainly(duplicates, Code.BOTH_STAY)):
         for name, other, other_file in ((pair.id, pair.other_id, pair.other_file), (pair.other_id, pair.id, pair.file)):
-            is_direct = keeping.kept_for.get(name) == other or (name == pair.id and pair.reason.startswith(BOTH_STAY))
+            is_direct = keeping.kept_for.get(name) == other or (name == pair.id and both_stay)
             if is_direct and (kinds := keeping.conflicts(name, other)):
-                found.setdefault(name, f"its duplicate {other_file} differs in: {', '.join(kinds)}")
-    return found
+                conflicts.setdefault(name, f"its duplicate {other_file} differs in: {', '.join(kinds)}")
+    return conflicts
 
 
 def _items(clips: pd.DataFrame) -> pd.DataFrame:
@@ -107,13 +111,19 @@ def _items(clips: pd.DataFrame) -> pd.DataFrame:
     columns = {
         "file": [one.get("file", name) for name, one in zip(clips["clip_id"], about)],
         "set": np.where(clips["split"] == "heldout", AGAINST, TRAINING),
-        "reason": [f"not compared: {why}" if not read else f"only partly compared: {part}" * bool(part)
-                   for read, part, why in unread],
+        **reason_columns([_why_not_compared(*cells) for cells in unread]),
         "seconds": [one.get("present") or np.nan for one in seconds],
         "repeats": clips["copies"].clip(1).to_numpy(),
-    }  # fmt: skip
+    }
     columns |= {name: clips[name].to_numpy() for name in ("caption", "status")}
     return pd.DataFrame(columns, pd.Index(clips["clip_id"], name="id"))
+
+
+def _why_not_compared(is_read: bool, why_in_part: str | None, reason: str) -> str:
+    """Why an item, or a part of it, was not compared; '' if all of it was."""
+    if not is_read:
+        return Reason(Code.NOT_COMPARED, f"not compared: {reason}")
+    return Reason(Code.NOT_COMPARED, f"only partly compared: {why_in_part}") if why_in_part else ""
 
 
 def _pairs(found: pd.DataFrame, items: pd.DataFrame) -> pd.DataFrame:

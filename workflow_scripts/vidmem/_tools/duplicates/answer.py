@@ -15,52 +15,71 @@ from ..._audit.keeping.leaks import VERBS
 from ..._audit.keeping.pairs import NOT_COMPARED
 from ..._audit.keeping.tables import AGAINST, SPAN, TRAINING, Tables
 from ..._audit.verify.grades import DECIDED
+from ..._base.reasons import Code, is_mainly, mentions
 from ..._base.text import clock, on_one_line, short_name, some
 
 EXAMPLES = 5
 """Findings of each kind that the summary names."""
+Records = list[dict[str, Any]]
+"""Rows of a table, as duplicates.json has them."""
 
 
 def answer_of(tables: Tables, search: str) -> dict[str, Any]:
     """The content of duplicates.json. `search` says how neighbours were found. Its texts are the user's."""
     items, pairs, captions = tables
-    own, grouped = (
-        items[items["set"] == TRAINING],
-        items[items["group"] != ""].sort_values("keep", ascending=False, kind="stable"),
-    )
-    repeated = own[own["repeats"] > 1]
+    training = items[items["set"] == TRAINING]
+    grouped = _in_order_of_groups(items)
+    decided = pairs[is_decided(pairs)].drop_duplicates(["id", "other_id"])
+    repeated = training[training["repeats"] > 1]
     folders = repeated.groupby([[str(PurePosixPath(file).parent) for file in repeated["file"]], "repeats"]).size()
     overlaps = pairs[(pairs["relation"] == OVERLAP) & ~pairs["leak"]]
-    is_unread = items["reason"].str.contains(r"(?:^|; )(?:not|only partly) compared: ")
     answer = {
-        "n_items": len(own), "n_against": len(items) - len(own), "n_keep": int(own["keep"].sum()),
-        "n_duplicates": int((~own["keep"] & ~own["leak"]).sum()), "n_leaks": int(own["leak"].sum()),
+        "n_items": len(training), "n_against": len(items) - len(training), "n_keep": int(training["keep"].sum()),
+        "n_duplicates": int((~training["keep"] & ~training["leak"]).sum()), "n_leaks": int(training["leak"].sum()),
         "n_shared_intro": len({*pairs.loc[pairs["relation"] == INTRO, ["id", "other_id"]].to_numpy().ravel()}),
         "n_same_scene": len({*pairs.loc[pairs["relation"] == SCENE, ["id", "other_id"]].to_numpy().ravel()}),
         "search": search,
-        "groups": sorted(_groups(grouped), key=lambda group: -len(group["files"])),
+        "groups": [*_groups(grouped)],
         "overlaps": _records(overlaps), "leaks": _records(pairs[pairs["leak"]]),
         "captions": _records(captions),
         "repeats": [{"folder": name, "repeats": int(times), "items": int(count)} for (name, times), count in folders.items()],
-        "not_compared": _records(items.loc[is_unread, ["file", "set", "status", "reason"]]),
-        "decided": _records(pairs[pairs["reason"].str.startswith(DECIDED)].drop_duplicates(["id", "other_id"])),
+        "not_compared": _records(items.loc[mentions(items, Code.NOT_COMPARED), ["file", "set", "status", "reason"]]),
+        "decided": _records(decided),
         "pairs_not_compared": _records(pairs[pairs["relation"] == NOT_COMPARED]),
     }  # fmt: skip
-    is_open = (pairs["relation"] == NEAR) | pairs["reason"].str.startswith(BOTH_STAY)
-    answer["review"] = _records(pairs[is_open & ~pairs["leak"]].drop_duplicates(["id", "other_id"]))
-    answer["conflicts"] = _records(own.loc[own["conflict"] != "", ["file", "keep", "label", "caption", "conflict"]])
-    return {"summary": [*_sentences(answer)]} | answer
+    answer["review"] = _records(pairs[is_in_doubt(pairs) & ~pairs["leak"]].drop_duplicates(["id", "other_id"]))
+    answer["conflicts"] = _records(training.loc[training["conflict"] != "", ["file", "keep", "label", "caption", "conflict"]])
+    dropped = grouped.loc[~grouped["keep"] & ~is_mainly(grouped, Code.LEAK), ["file", "reason"]]
+    overruled = decided[is_mainly(decided, Code.OVERRULED)]
+    return {"summary": [*_sentences(answer, _records(dropped), _records(overruled))]} | answer
+
+
+def is_decided(pairs: pd.DataFrame) -> pd.Series:
+    """Whether a person has decided on each row of pairs.csv."""
+    return is_mainly(pairs, Code.CONFIRMED, Code.OVERRULED)
+
+
+def is_in_doubt(pairs: pd.DataFrame) -> pd.Series:
+    """Whether each row of pairs.csv has two nearly identical files, of which neither is dropped for the other."""
+    return (pairs["relation"] == NEAR) | is_mainly(pairs, Code.BOTH_STAY)
+
+
+def _in_order_of_groups(items: pd.DataFrame) -> pd.DataFrame:
+    """The items that have a duplicate. The largest group comes first, and in each group the items to keep."""
+    grouped = items[items["group"] != ""]
+    sizes = grouped["group"].map(grouped["group"].value_counts())
+    return grouped.assign(size=sizes).sort_values(["size", "group", "keep"], ascending=[False, True, False], kind="stable")
 
 
 def _groups(items: pd.DataFrame) -> Iterator[dict[str, Any]]:
     files = dict[str, list[dict[str, Any]]]()
     for group, record in zip(items["group"], _records(items[["file", "set", "keep", "reason"]])):
         files.setdefault(group, []).append(record)
-    return ({"group": group, "files": own} for group, own in sorted(files.items()))
+    return ({"group": group, "files": members} for group, members in files.items())
 
 
-def _records(table: pd.DataFrame) -> list[dict[str, Any]]:
-    return json.loads(table.drop(columns=["id", "other_id"], errors="ignore").to_json(orient="records"))
+def _records(table: pd.DataFrame) -> Records:
+    return json.loads(table.drop(columns=["id", "other_id", "reason_code"], errors="ignore").to_json(orient="records"))
 
 
 def span_words(pair: Mapping[str, Any], verb: str = "is") -> str:
@@ -78,7 +97,8 @@ def examples(lines: list[str]) -> list[str]:
     return [f"  {line}" for line in (*lines[:EXAMPLES], *[f"and {len(lines) - EXAMPLES:,} more"] * (len(lines) > EXAMPLES))]
 
 
-def _sentences(answer: Mapping[str, Any]) -> Iterator[str]:
+def _sentences(answer: Mapping[str, Any], dropped: Records, overruled: Records) -> Iterator[str]:
+    """Yield the summary. `dropped` has the duplicates that are no leaks, and `overruled` the pairs that a person changed."""
     if answer["n_against"]:
         other = some(answer["n_against"], "file")
         yield f"Leaks: {answer['n_leaks']:,} of {some(answer['n_items'], 'file')} with footage of the other set ({other})."
@@ -86,12 +106,6 @@ def _sentences(answer: Mapping[str, Any]) -> Iterator[str]:
         confirmed = {one["file"] for one in answer["leaks"] if one["relation"] != NEAR}
         if doubtful := {one["file"] for one in answer["leaks"]} - confirmed:
             yield f"Nearly identical but not confirmed: {len(doubtful):,} of these. In doubt, a file counts as a leak."
-    dropped = [
-        one
-        for group in answer["groups"]
-        for one in group["files"]
-        if not one["keep"] and not one["reason"].startswith("a leak")
-    ]
     title = "Duplicates beside the leaks" if answer["n_leaks"] else "Duplicates"
     yield f"{title}: {answer['n_duplicates']:,} of {some(answer['n_items'], 'file')}. Keep {answer['n_keep']:,}."
     yield from examples([f"{short_name(one['file'], 50)}: {on_one_line(one['reason'], 90)}" for one in dropped])
@@ -104,9 +118,8 @@ def _sentences(answer: Mapping[str, Any]) -> Iterator[str]:
             [on_one_line(one["reason"].removeprefix(BOTH_STAY), 200) or span_words(one, "and") for one in review]
         )
     if decided := answer["decided"]:
-        changed = [one for one in decided if ", not " in one["reason"]]
-        yield f"A person decided on {some(len(decided), 'pair')}, and changed {len(changed):,}."
-        yield from examples([f"{span_words(one, 'and')}: {one['reason'].removeprefix(DECIDED)}" for one in changed])
+        yield f"A person decided on {some(len(decided), 'pair')}, and changed {len(overruled):,}."
+        yield from examples([f"{span_words(pair, 'and')}: {pair['reason'].removeprefix(DECIDED)}" for pair in overruled])
     if overlaps := answer["overlaps"]:
         count = len({(one["file"], one["other_file"]) for one in overlaps})
         yield f"Overlaps: {some(count, 'pair')}. Neither file lies within the other, so neither is dropped for that."

@@ -14,6 +14,7 @@ from ..._audit.pipeline.duplicate_groups import judge_of
 from ..._audit.pipeline.records import Corpus, Settings
 from ..._base.store import load_csv, load_tables, save_csv, save_json, save_text
 from ..._base.text import some
+from ..._compat.reason_codes import with_item_codes, with_pair_codes
 from ..._config.first_pass import stored_preset
 from ..._datasets.items.item import Item
 from ..._listing.corpus import list_corpus
@@ -81,7 +82,8 @@ def load_duplicates(root: Path) -> Tables:
                 table[column] = table[column] == "True"
         return table
 
-    return Tables(*map(load, TABLE_FILES))
+    items, pairs, captions = map(load, TABLE_FILES)
+    return Tables(with_item_codes(items), with_pair_codes(pairs), captions)
 
 
 def listed_items(config: Mapping[str, Any]) -> dict[str, tuple[dict, Item]]:

@@ -8,16 +8,15 @@ from typing import Any
 
 import numpy as np
 
-from ..._audit.footage.shared_footage import DUPLICATE, INTRO, NEAR, OVERLAP, SCENE
-from ..._audit.keeping.choice import BOTH_STAY
+from ..._audit.footage.shared_footage import DUPLICATE, INTRO, OVERLAP, SCENE
 from ..._audit.keeping.tables import Tables
 from ..._audit.report.pages.page_rows import labels_for_viewer
 from ..._audit.report.pages.previews import LEAST_PAIRS, ROOM, Shown, Side, previews
 from ..._audit.report.pages.rendering import data_address, render_page
 from ..._audit.report.pages.source_files import SourceFiles
-from ..._audit.verify.grades import COPY, DECIDED, UNRELATED
+from ..._audit.verify.grades import COPY, UNRELATED
 from ..._datasets.recording import Recordings
-from .answer import span_words
+from .answer import is_decided, is_in_doubt, span_words
 
 MAX_PAIRS, MAX_PREVIEWS, MAX_OTHERS = 5000, 200, 4
 """Pairs on the page, those with previews, and previews of pairs that share no footage. The tables have all pairs."""
@@ -36,8 +35,8 @@ def duplicates_page(
 ) -> str:
     """The page, within ROOM bytes. `contents` are those of contents_of, and `labels` is the user's file of decisions."""
     items, every = tables.items.set_index("id"), tables.pairs.drop_duplicates(["id", "other_id"])
-    every = every.assign(shares=every["relation"].isin([DUPLICATE, OVERLAP]), decided=every["reason"].str.startswith(DECIDED))
-    every["in_doubt"] = (every["relation"] == NEAR) | every["reason"].str.startswith(BOTH_STAY)
+    every = every.assign(shares=every["relation"].isin([DUPLICATE, OVERLAP]), decided=is_decided(every))
+    every["in_doubt"] = is_in_doubt(every)
     rows = every.sort_values(["leak", "in_doubt", "shares", "decided", "score"], ascending=False, kind="stable").head(MAX_PAIRS)
     videos, pairs, shown = footage({*rows["id"], *rows["other_id"]}), list[dict[str, Any]](), list[Shown]()
     sources = SourceFiles(page)

@@ -13,6 +13,7 @@ from ..._audit.footage.shared_footage import INTRO, SCENE
 from ..._audit.keeping.pairs import MAX_LOST_S
 from ..._audit.keeping.tables import ON_ONE_SIDE, TRAINING, Tables
 from ..._base.groups import both_ways, components
+from ..._base.reasons import Code, Reason, is_mainly, reason_columns
 from ..._base.seeding import seed_of
 from ..._base.text import on_one_line, percent, short_name, some
 from ..._listing.examples.trainer_folders import SAMPLE
@@ -23,10 +24,11 @@ from .unusable import unusable_items, unusable_lines
 
 HELD_OUT, LEFT_OUT = "held-out", "left out"
 SIDES = TRAINING, HELD_OUT
-BRIDGE = "it shares footage or a scene with both sides"
-EARLIER = "placed earlier"
-REPEAT = "it repeats a row of its list, and follows that row"
-COLUMNS = ["file", "side", "reason", "leak", "group", "status", "training_source", "example", "label", "set_aside", "id"]
+BRIDGE = Reason(Code.BRIDGE, "it shares footage or a scene with both sides")
+EARLIER = Reason(Code.PLACED_EARLIER, "placed earlier")
+REPEAT = Reason(Code.REPEATED_ROW, "it repeats a row of its list, and follows that row")
+COLUMNS = ["file", "side", "reason", "leak", "group", "status", "training_source", "example", "label", "set_aside"]
+"""The columns of split.csv. A split_table also has `id` and `reason_code`."""
 LEVEL = 0.95
 """Confidence of the one-sided exact bound on a rate, where no held-out item is flagged."""
 NEEDED = math.ceil(math.log(1 - LEVEL, 0.99))
@@ -91,10 +93,11 @@ def split_table(
         sides |= dict.fromkeys(group, HELD_OUT if number in chosen else TRAINING)
 
     crossing = {name for name in earlier.keys() - unusable if _sides_near([name], links, sides) >= {*SIDES} or rows[name].leak}
-    table = items.assign(side=pd.Series(sides), reason=pd.Series(reasons, dtype=str), leak=items.index.isin(crossing))
+    table = items.assign(side=pd.Series(sides), leak=items.index.isin(crossing))
+    table = table.assign(**reason_columns([reasons.get(name, "") for name in table.index]))
     table["training_source"] = [sources.get(name, "") for name in table.index]
     table["set_aside"] = [set_aside.get(name, "") for name in table.index]
-    return table.fillna({"reason": ""}).reset_index()[COLUMNS]
+    return table.reset_index()[[*COLUMNS, "id", "reason_code"]]
 
 
 def _following(
@@ -114,7 +117,8 @@ def _following(
 def with_repeats(table: pd.DataFrame, repeats: pd.DataFrame) -> pd.DataFrame:
     """A split_table with the items that repeat a row of a list. Each follows its `first` row, whose footage it names."""
     rows = table.set_index("id").reindex(repeats["first"]).set_axis(repeats.index)
-    rows = rows.assign(id=repeats["id"], file=repeats["file"], status=repeats["status"], reason=REPEAT, leak=False, group="")
+    rows = rows.assign(id=repeats["id"], file=repeats["file"], status=repeats["status"], leak=False, group="")
+    rows = rows.assign(**reason_columns([REPEAT] * len(rows)))
     rows = rows.fillna({"side": LEFT_OUT}).fillna("")  # the first row is of the other set
     return pd.concat([table, rows]).sort_values("file", kind="stable", ignore_index=True) if len(rows) else table
 
@@ -156,7 +160,8 @@ def _settled(
             found |= {row.Index: (LEFT_OUT, row.reason) for row in own}
         elif all(map(is_there, own)):
             for row in own:
-                found[row.Index] = LEFT_OUT, f"a duplicate of {rows[longest[row.group]].file}, which was {EARLIER}"
+                text = f"a duplicate of {rows[longest[row.group]].file}, which was {EARLIER}"
+                found[row.Index] = LEFT_OUT, Reason(Code.DUPLICATE_PLACED_EARLIER, text)
         elif len(unread) == len(own) or any(row.status != "skipped" for row in unread):
             # It may leak, so it is no baseline. A depth map in a format that is not read does not speak against its image.
             is_tied = HELD_OUT in _sides_near(names, links, earlier)
@@ -214,7 +219,7 @@ def split_answer(table: pd.DataFrame, command: str, unusable: Sequence[Mapping[s
         "n_sources": len(n_sides),
         "sources_on_both_sides": n_sides.index[n_sides > 1].tolist(),
         "smallest_rate": 1 - (1 - LEVEL) ** (1 / independent) if held else None,
-        "n_earlier": int((table["reason"] == EARLIER).sum()),
+        "n_earlier": int(is_mainly(table, Code.PLACED_EARLIER).sum()),
         "left_out": table.loc[table["side"] == LEFT_OUT, ["file", "reason"]].to_dict("records"),
         "unusable": [*unusable],
         "not_compared": table.loc[(table["side"] == TRAINING) & ~is_compared, "file"].tolist(),
@@ -222,7 +227,8 @@ def split_answer(table: pd.DataFrame, command: str, unusable: Sequence[Mapping[s
         "still_duplicates": placed.loc[placed["group"].duplicated(keep=False), "file"].tolist(),
         "audit": command,
     }
-    return {"summary": [*_sentences(answer)]} | answer
+    is_tied = is_mainly(table, Code.BRIDGE, Code.PLACED_EARLIER, Code.DUPLICATE_PLACED_EARLIER)
+    return {"summary": [*_sentences(answer, table[is_tied & (table["side"] == LEFT_OUT)])]} | answer
 
 
 def _example_sentences(answer: Mapping[str, Any]) -> Iterator[str]:
@@ -242,11 +248,11 @@ def _example_sentences(answer: Mapping[str, Any]) -> Iterator[str]:
         yield from examples([short_name(name, 80) for name in misplaced])
 
 
-def _sentences(answer: Mapping[str, Any]) -> Iterator[str]:
+def _sentences(answer: Mapping[str, Any], tied: pd.DataFrame) -> Iterator[str]:
+    """Yield the summary. `tied` has the items that are left out because of footage that they share with placed ones."""
     held = answer["n_held_out"]
     yield f"Split: {answer['n_training']:,} for training, {held:,} held out, {answer['n_left_out']:,} left out."
-    if others := [one for one in answer["left_out"] if one["reason"] == BRIDGE or one["reason"].endswith(EARLIER)]:
-        yield from examples([f"{short_name(one['file'], 50)}: {on_one_line(one['reason'], 120)}" for one in others])
+    yield from examples([f"{short_name(row.file, 50)}: {on_one_line(row.reason, 120)}" for row in tied.itertuples()])
     yield from unusable_lines(answer)
     yield from _example_sentences(answer)
     if earlier := answer["n_earlier"]:

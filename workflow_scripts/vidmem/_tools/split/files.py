@@ -25,7 +25,7 @@ from ...errors import VidmemError
 from ..duplicates.answer import answer_of
 from ..duplicates.files import corpus_name, listed_items, load_duplicates, training_datasets, whole_summary
 from ..duplicates.set_summary import change_lines, recognized
-from .choice import HELD_OUT, LEFT_OUT, SIDES, split_answer, split_table, with_repeats
+from .choice import COLUMNS, HELD_OUT, LEFT_OUT, SIDES, split_answer, split_table, with_repeats
 from .folder import SplitFolder
 from .sides import Sides
 from .unusable import file_faults, unusable_items, unusable_records
@@ -98,7 +98,7 @@ def save_split(root: Path, config: Mapping[str, Any], corpus: Corpus) -> pd.Data
 
     every_file = _file_table(examples, sides)
     for place in (root, folder.out):
-        save_csv(place / "split.csv", table.drop(columns="id"))
+        save_csv(place / "split.csv", table[COLUMNS])
         save_csv(place / SPLIT_FILES, every_file)
     save_json(root / "split.json", answer)
     save_text(root / "split.txt", "\n".join(answer["summary"]) + "\n")
