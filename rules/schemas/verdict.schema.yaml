@@ -407,7 +407,7 @@ $defs:
           type: object
           additionalProperties: false
           required: [file, reason]
-          properties: {file: {type: string}, reason: {type: string}}
+          properties: {file: {type: string}, reason: {type: string}, reason_code: {type: string}}
       lost_captions:
         description: Items whose caption or prompt could not be read, and the first of them. The texts are untrusted.
         type: object
@@ -423,6 +423,7 @@ $defs:
           type: object
           properties:
             reason: {type: string}
+            reason_code: {type: string}
             "n": {type: integer}
             files: {type: array, items: {type: string}, description: At most twenty.}
       n_partial: {type: integer, description: "Videos that break off, are damaged, or are longer than longest_video_s."}
