@@ -18,6 +18,8 @@ import numpy as np
 import pandas as pd
 from safetensors.numpy import load_file
 
+from vidmem._compat.reason_codes import CODE_COLUMNS, with_clip_codes
+
 Fingerprint = str | dict[str, Any]
 Parts = Iterator[tuple[str, Any]]
 
@@ -72,7 +74,7 @@ def array_parts(path: Path) -> Parts:
 
 def table_parts(path: Path) -> Parts:
     table = pd.read_parquet(path)
-    for name in table.columns.difference(list(MACHINE_DEPENDENT)):
+    for name in table.columns.difference([*MACHINE_DEPENDENT, *derivable_columns(table)]):
         if name == "provenance":
             yield from provenance_parts(table[name])
         elif name == "value" and "quantity" in table:  # large quantities would hide a change of small ones
@@ -80,6 +82,17 @@ def table_parts(path: Path) -> Parts:
                 yield f"value of {quantity}", values
         else:
             yield name, table[name]
+
+
+def derivable_columns(table: pd.DataFrame) -> list[str]:
+    """The columns of codes that equal those which a clip table of an earlier release gets when it is loaded.
+
+    They are no new output, because a stored shard without them is as good. Codes that differ are compared like any column.
+    """
+    if not CODE_COLUMNS <= {*table.columns}:
+        return []
+    derived = with_clip_codes(table)
+    return [name for name in CODE_COLUMNS if derived[name].tolist() == table[name].tolist()]
 
 
 def provenance_parts(column: pd.Series) -> Parts:

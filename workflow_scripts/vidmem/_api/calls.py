@@ -31,12 +31,13 @@ from .._base.logs import BAR
 from .._base.machine.devices import Device, torch_device
 from .._base.machine.faults import naming_machine_faults
 from .._base.machine.gpu_driver import visible_gpus
+from .._base.reasons import reasons_in
 from .._base.store import save_csv, save_table
 from .._config.audit import Audit
 from .._config.completion import over_preset
 from .._config.coverage import why_not_whole
 from .._datasets.arrays.range_words import range_in_words, range_of_item
-from .._datasets.items.item import UNREAD
+from .._datasets.items.item import without_heading
 from .._datasets.items.places import parse_part
 from .._datasets.layouts import is_still
 from .._listing.corpus import list_corpus
@@ -110,8 +111,8 @@ def compare(
             table = run.clips(clips)
             if not (table["status"] == "ok").any():
                 raise VidmemError("an image or a video", f"{table['status'].iloc[0]}: {table['reason'].iloc[0]}", name)
-            for reason in unread_rows(table)["reason"].unique():
-                print(f"A part of {name} was not compared: {reason.removeprefix(f'{UNREAD}: ')}.", file=sys.stderr)
+            for reason in dict.fromkeys(reasons_in(unread_rows(table))):
+                print(f"A part of {name} was not compared: {without_heading(reason)}.", file=sys.stderr)
         return Comparison.of_matches(matches_table(run), settings.describe.computed_by)
 
 

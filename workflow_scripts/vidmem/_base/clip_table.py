@@ -10,6 +10,7 @@ from typing import Any
 import pandas as pd
 
 from ..errors import STATUSES, USABLE, VidmemError
+from .reasons import reason_cells
 from .seeding import seed_of
 
 DEFAULTS: dict[str, Any] = {
@@ -30,6 +31,8 @@ DEFAULTS: dict[str, Any] = {
     "status": "ok",
     "reason": "",
     "provenance": "{}",
+    "reason_code": "",
+    "reason_detail": "",
 }
 """Columns of every clip table, and their values where a column does not apply."""
 
@@ -41,7 +44,7 @@ def clip_row(provenance: dict, **fields: Any) -> dict[str, Any]:
 
     Args:
         provenance: where the clip comes from or how it was made, stored as JSON.
-        **fields: values of columns of DEFAULTS, or of further columns of the set.
+        **fields: values of columns of DEFAULTS, or of further columns of the set. The codes follow from `reason`.
 
     Raises:
         VidmemError: an unknown status, or a status other than 'ok' without a reason.
@@ -49,7 +52,7 @@ def clip_row(provenance: dict, **fields: Any) -> dict[str, Any]:
     row = {**DEFAULTS, **fields, "provenance": json.dumps(provenance, sort_keys=True)}
     if row["status"] not in STATUSES or (row["status"] != "ok" and not row["reason"]):
         raise VidmemError(f"a status of {STATUSES}, with a reason unless ok", (row["status"], row["reason"]), row["clip_id"])
-    return row
+    return row | reason_cells(row["reason"]) if row["reason"] else row
 
 
 def clip_table(rows: Iterable[dict], extra: Iterable[str] = ()) -> pd.DataFrame:

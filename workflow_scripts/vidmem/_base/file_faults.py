@@ -9,9 +9,10 @@ from pathlib import Path
 
 from ..errors import ClipError
 from .machine.faults import raise_if_machine_fault
+from .reasons import Code, Reason
 
-NO_FILE = "no such file"
-ABSENT = {
+NO_FILE = Reason(Code.NO_FILE, "no such file")
+ABSENT: dict[int, str] = {
     errno.ENOENT: NO_FILE,
     errno.ENOTDIR: NO_FILE,
     errno.ENAMETOOLONG: f"{NO_FILE}: its name is too long",

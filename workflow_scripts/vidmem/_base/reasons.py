@@ -2,7 +2,7 @@
 
 A `Reason` is a string, so it goes wherever the public API has plain text. Any other text is a reason with the code OTHER.
 Formatting a reason gives plain text, and so do JSON and pandas. So combine reasons with `joined`, `reworded` or
-`Reason.around`. Put them into a table with `reason_cells`, and into JSON with `storable`.
+`caused_by`. Put them into a table with `reason_cells`, and into JSON with `storable`.
 """
 
 from __future__ import annotations
@@ -40,6 +40,8 @@ class Code(StrEnum):
     """LeRobot left the frame behind when it saved an episode."""
     PREVIEW = auto()
     """The image is the preview of a video."""
+    ASSUMED_PREVIEW = auto()
+    """The image is taken for a preview without a look, because all opened images beside videos were previews."""
     STORED_TWICE = auto()
     """Other items have the same pixels in another format."""
     SECOND_FORM = auto()
@@ -66,8 +68,8 @@ class Code(StrEnum):
     # Why an item cannot be used
     UNREAD = auto()
     """It was not read, but may hold images or videos, so it counts against coverage. The detail says why."""
-    UNKNOWN_AXES = auto()
-    """The axes of the array do not follow from its shape."""
+    ARRAY_SHAPE = auto()
+    """The shape of the array leaves open how to read it, so the option --axes may help."""
     NO_FILE = auto()
     """Nothing lies at its path."""
     POINTER = auto()
@@ -149,6 +151,7 @@ class Reason(str):
     ('empty file; no caption: it is too long', 'other', True, 'it is too long')
     """
 
+    __slots__ = ("codes", "details")
     codes: tuple[Code, ...]
     details: Mapping[Code, str]
 
@@ -162,10 +165,11 @@ class Reason(str):
     def __reduce__(self) -> tuple:
         return Reason, (self.codes, str(self), self.details)
 
-    @classmethod
-    def around(cls, code: Code, heading: str, cause: str) -> Reason:
-        """The reason 'heading: cause'. The cause is its detail, and the codes of the cause follow its own."""
-        return cls((code, *codes_of(cause)), f"{heading}: {cause}", {**_details_of(cause), code: str(cause)})
+
+def caused_by(cause: str, code: Code, heading: str, detail: str = "") -> Reason:
+    """The reason 'heading: cause' with a code, and maybe a detail for it. The codes and details of the cause follow."""
+    details = {**_details_of(cause), **({code: str(detail)} if detail else {})}
+    return Reason((code, *codes_of(cause)), f"{heading}: {cause}", details)
 
 
 def reworded(reason: str, text: str) -> Reason:

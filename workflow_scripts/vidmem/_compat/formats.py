@@ -16,6 +16,7 @@ from pathlib import Path, PurePath
 from typing import TYPE_CHECKING, Any
 
 from ..errors import VidmemError
+from .reason_codes import CODE_COLUMNS, lacks_clip_codes, with_clip_codes
 
 if TYPE_CHECKING:
     import pandas as pd
@@ -114,7 +115,12 @@ def read_columns(path: Path | str, content: bytes, columns: Iterable[str] | None
     file = parquet.ParquetFile(arrow.BufferReader(content))  # pandas would set up a dataset and threads for each small table
     if kind:
         check_format(kind, int((file.schema_arrow.metadata or {}).get(NUMBER, 1)), str(path))
-    table = file.read(None if kind else chosen, use_threads=False).to_pandas(use_threads=False)
+    needs_codes = chosen is None or not CODE_COLUMNS.isdisjoint(chosen)
+    derives_codes = needs_codes and lacks_clip_codes(file.schema_arrow.names)
+    stored = [*{*chosen, "reason"} - CODE_COLUMNS] if chosen and derives_codes else chosen
+    table = file.read(None if kind else stored, use_threads=False).to_pandas(use_threads=False)
+    if derives_codes:
+        table = with_clip_codes(table)
     if not kind:
         return table if chosen is None else table[chosen]
     for former, (name, words) in _of(path, COLUMNS, {}).items():

@@ -14,6 +14,8 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     import pandas as pd
 
+CODE_COLUMNS = frozenset({"reason_code", "reason_detail"})
+"""The columns that the clip tables of those releases lack."""
 _UNREAD = "not read, and it may hold images or videos"
 _BEGINNINGS = {
     "unread": _UNREAD,
@@ -39,7 +41,7 @@ _BEGINNINGS = {
 }
 """Code -> pattern of how the reason of a clip began."""
 _PARTS = {
-    "unknown_axes": f"(?<={_UNREAD}: )an array of shape",
+    "array_shape": f"(?<={_UNREAD}: )an array of shape",
     "pointer": "a Git LFS pointer and not the file itself: run git lfs pull",
     "too_large": "too large to decode",
     "large_member": r"a member of more than \S+ GB: unpack its archive",
@@ -47,7 +49,7 @@ _PARTS = {
     "blank": "every frame is",
     "damaged_frames": r"(?:\d+ of \d+|\S+ s of its) frames are damaged",
     "animation": "an animated image: read as a video",
-    "read_as_still": r"first of \d+ frames: read as a still",
+    "read_as_still": r"(?:first of \d+ )?frames: read as a still",
     "further_images": "only the first of its images is compared: save each as a file",
     "composited": "transparent parts: composited on",
     "transparency_ignored": "transparent parts: read with the colours",

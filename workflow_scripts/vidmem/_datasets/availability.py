@@ -12,9 +12,10 @@ from functools import lru_cache
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from .._base.file_faults import NO_FILE, file_fault
+from .._base.file_faults import file_fault
 from .._base.folder_walk import walk_folder
 from .._base.machine.faults import raise_if_machine_fault
+from .._base.reasons import Code, code_of, joined, reworded
 from .._video.files import LOADING, File, check_readable, state_of
 from .._video.reader import lengths_of
 from ..errors import ClipError
@@ -45,10 +46,9 @@ def locate_item(item: Item) -> tuple[Place, str, str]:
     """
     if item.problem and item.status not in LOST:
         # The problem names the usual endings only, because it enters the digest of a shard.
-        raise ClipError(
-            item.status,
-            f"{NO_FOOTAGE} the endings of pictures and videos" if item.problem.startswith(NO_FOOTAGE) else item.problem,
-        )
+        if code_of(item.problem) is Code.NO_FOOTAGE:
+            raise ClipError(item.status, reworded(NO_FOOTAGE, f"{NO_FOOTAGE} the endings of pictures and videos"))
+        raise ClipError(item.status, item.problem)
     if not item.problem and item.expect and parse_part(item.place.part)[0] == PAGE:
         check_readable(stack := Path(item.place.file))
         differs, noticed = _stack_listed_otherwise(stack, item.expect, state_of(stack))
@@ -66,13 +66,13 @@ def locate_item(item: Item) -> tuple[Place, str, str]:
         if not differs:
             return place, "", noticed
         faults.append(ClipError("mismatch", differs))
-    fault = min(faults, key=lambda found: (TELLING.index(found.status), found.reason == NO_FILE))
+    fault = min(faults, key=lambda found: (TELLING.index(found.status), code_of(found.reason) is Code.NO_FILE))
     found, how = recover_file(item)
     if found:
-        return Place(found), f"{fault.reason}; {how}", ""
+        return Place(found), joined(fault.reason, how), ""
     if item.url and fault.status == "missing" and not item.problem:
-        fault = ClipError("gone", f"{fault.reason}, only its address")
-    raise ClipError(fault.status, "; ".join(filter(None, (fault.reason, how))))
+        fault = ClipError("gone", reworded(fault.reason, f"{fault.reason}, only its address"))
+    raise ClipError(fault.status, joined(fault.reason, how))
 
 
 @lru_cache(maxsize=4)

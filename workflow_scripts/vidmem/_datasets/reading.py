@@ -19,20 +19,20 @@ from .._base.machine.faults import raise_if_machine_fault, with_patience
 from .._base.machine.installed import full_install
 from .._base.machine.threads import in_order
 from .._base.plugins import LAYOUT_GROUP, digest_plugin
+from .._base.reasons import Code, Reason, code_of, joined, restored, storable
 from .._video.decode import Fit, Footage, Window, is_picture, read_image, read_windows
 from .._video.frames import crop_fraction, crop_to_aspect, fit_frames
 from .._video.images import USUAL, Look
 from .._video.information import frame_information, why_empty
-from .._video.internal_errors import InternalErrors, as_failure, is_internal
+from .._video.internal_errors import PROGRAMMING, InternalErrors, as_failure, is_internal
 from .._video.reels import Reel
-from .._video.size_limits import TOO_LARGE
 from .._video.stored_frames import ENLARGED_TO, MIN_ENLARGEMENT
 from ..errors import USABLE, ClipError, VidmemError
 from .arrays.listed_stacks import read_stack
 from .arrays.range_words import range_of_item
 from .availability import locate_item
 from .contents import Content, content_at
-from .items.item import UNREAD, Item, Place
+from .items.item import Item, Place, not_read
 from .items.places import CELL, PAGE, files_of, parse_part
 from .layouts import LAYOUTS, is_still
 
@@ -128,11 +128,11 @@ def read_items(items: Sequence[Item], wanted: Wanted) -> list[ClipRecord]:
 
 def _with_noticed(record: ClipRecord, item: Item) -> ClipRecord:
     """The record with what the listing noticed of its item. Why a clip cannot be read comes first."""
-    is_lost = record.status == "undecodable" or record.reason.startswith(TOO_LARGE)
+    is_lost = record.status == "undecodable" or code_of(record.reason) is Code.TOO_LARGE
     if is_lost and parse_part(item.place.part)[0] == PAGE:
-        record = replace(record, reason=f"{UNREAD}: {record.reason}")
+        record = replace(record, reason=not_read(record.reason))
     told = (item.noticed, record.reason) if record.status in USABLE else (record.reason, item.noticed)
-    return replace(record, reason="; ".join(filter(None, told)))
+    return replace(record, reason=joined(*told))
 
 
 def _records(items: Sequence[Item], wanted: Wanted) -> list[ClipRecord]:
@@ -149,7 +149,7 @@ def _records(items: Sequence[Item], wanted: Wanted) -> list[ClipRecord]:
         return [failed_record(error, wanted.size)]
 
     def as_located(record: ClipRecord) -> ClipRecord:
-        record = replace(record, reason="; ".join(filter(None, (recovered, noticed, record.reason))))
+        record = replace(record, reason=joined(recovered, noticed, record.reason))
         return replace(record, status="recovered", found=str(place)) if recovered else record
 
     return [as_located(record) if record.status == "ok" else record for record in found]
@@ -168,12 +168,18 @@ def _kept_records(items: Sequence[Item], wanted: Wanted) -> list[ClipRecord]:
     windows = [(item.start_s, item.end_s, item.crop, item.window) for item in items]
     entry = Entry(source, is_still(first), windows, vars(wanted), are_frames=wanted.with_frames)
     if kept := entry.load():
-        return [ClipRecord(**one) for one in kept]
+        return [*map(_restored_record, kept)]
     records = read() if wanted.with_frames else [*map(_without_frames, read())]
     # A failure may be one of the disk, and a small image is decoded faster than it is looked up.
     if all(record.status in ("ok", "skipped") and record.small is None for record in records):
-        entry.save([vars(record) for record in records])
+        entry.save([storable(vars(record)) for record in records])
     return records
+
+
+def _restored_record(fields: dict[str, Any]) -> ClipRecord:
+    """A record from the cache, which holds its reasons as `storable` made them."""
+    record = ClipRecord(**fields)
+    return replace(record, reason=restored(record.reason), summary=[*map(restored, record.summary)])
 
 
 def _without_frames(record: ClipRecord) -> ClipRecord:
@@ -187,6 +193,8 @@ NOTHING = ClipRecord(np.zeros((0, 1, 1, 3), np.uint8), 0.0, 0.0, "ok", "")
 
 def failed_record(error: Exception, size: tuple[int, int]) -> ClipRecord:
     message = f"{type(error).__name__}: {_line(error)}"
+    if type(error) in PROGRAMMING:
+        message = Reason(Code.MISFILED_ERROR, message)
     if is_internal(error):
         LOGGER.info("an internal error while a file was read", exc_info=error)
         error = as_failure(error, message)
@@ -199,7 +207,7 @@ def _record(footage: Footage | ClipError, wanted: Wanted) -> ClipRecord:
         return failed_record(footage, wanted.size)
     information = frame_information(footage.frames)
     if information < wanted.min_information:
-        low = f"information {information:.2f} bits, below {wanted.min_information:g}"
+        low = Reason(Code.LOW_INFORMATION, f"information {information:.2f} bits, below {wanted.min_information:g}")
         return failed_record(ClipError("skipped", low), wanted.size)
     return ClipRecord(
         footage.frames, footage.fps, information, "ok", footage.reason, start_s=footage.start_s, small=footage.small

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pandas as pd
 
-from .._video.decode import FEWER, FIRST_ONLY
-from .items.roles import REPEATS, SIDE_FILES
+from .._base.reasons import Code, is_mainly
+from .items.roles import SIDE_FILES
 
-NO_CLIPS = (FEWER, FIRST_ONLY, REPEATS, *SIDE_FILES)
-"""How the reasons of rows begin that are no clips of their own."""
+NO_CLIPS = (Code.NO_FURTHER_WINDOW, Code.REPEATED_ROW, *SIDE_FILES)
+"""The codes of rows that are no clips of their own."""
 
 
 def is_clip(clips: pd.DataFrame) -> pd.Series:
@@ -17,4 +17,4 @@ def is_clip(clips: pd.DataFrame) -> pd.Series:
     Some skipped rows are none: windows that a short video lacks, repeated lines, previews, masks, and files that are no
     footage by their names.
     """
-    return (clips["status"] != "skipped") | ~clips["reason"].str.startswith(NO_CLIPS)
+    return (clips["status"] != "skipped") | ~is_mainly(clips, *NO_CLIPS)

@@ -17,6 +17,7 @@ from .._base.file_faults import file_fault
 from .._base.folder_walk import walk_folder
 from .._base.identity import hash_text
 from .._base.plugins import LAYOUT_GROUP, digest_plugin
+from .._base.reasons import Code, code_of, reworded
 from .._datasets.items.item import Item, Place, file_state, shard_of_clip
 from .._datasets.items.roles import REPEATS
 from .._datasets.layouts import LAYOUTS, is_still
@@ -185,7 +186,7 @@ def spread_item(item: Item, count: int) -> list[Item]:
 
 def first_of(item: Item) -> str:
     """The clip id of the item that a marked one repeats; '' if it repeats none."""
-    return item.clip_id.rpartition("-repeat")[0] if item.problem.startswith(REPEATS) else ""
+    return item.clip_id.rpartition("-repeat")[0] if code_of(item.problem) is Code.REPEATED_ROW else ""
 
 
 def mark_repeats(listed: list[tuple[dict, Item]]) -> list[tuple[dict, Item]]:
@@ -195,7 +196,7 @@ def mark_repeats(listed: list[tuple[dict, Item]]) -> list[tuple[dict, Item]]:
     for source, item in listed:
         seen[item.clip_id] = seen.get(item.clip_id, 0) + 1
         if seen[item.clip_id] > 1:
-            problem = f"{REPEATS} {item.clip_id}: state copies in the column of that name"
+            problem = reworded(REPEATS, f"{REPEATS} {item.clip_id}: state copies in the column of that name")
             item = replace(item, clip_id=f"{item.clip_id}-repeat{seen[item.clip_id]}", problem=problem, status="skipped")
         marked.append((source, item))
     return marked

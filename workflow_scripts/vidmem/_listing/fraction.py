@@ -15,7 +15,7 @@ from typing import Any
 
 from .._base.identity import hash_text
 from .._base.lists.list_cells import listed_key
-from .._datasets.items.item import UNREAD, Item
+from .._datasets.items.item import Item, is_unread
 from .._datasets.layouts import LAYOUTS
 from ..errors import VidmemError
 from .listing_files import Line, digest_lists, drafting, folder_of_run, publish, read_lines
@@ -121,7 +121,7 @@ def _drawn(source: dict, left_out: Counter[str]) -> Iterator[Item]:
     else:
         # A file that could not be listed may hold items of the part, so the answer must name it.
         listed = layout.items(source)
-        items = (item for item in listed if item.problem.startswith(UNREAD) or takes(item.name or item.clip_id, item.split))
+        items = (item for item in listed if is_unread(item.problem) or takes(item.name or item.clip_id, item.split))
     if first := next(items, None):
         yield first
         yield from items

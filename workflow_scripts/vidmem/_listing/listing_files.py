@@ -17,6 +17,7 @@ from .._base.code_digest import digest_packages
 from .._base.identity import hash_text
 from .._base.machine.faults import suppress_file_faults
 from .._base.plugins import LAYOUT_GROUP, digest_plugin
+from .._base.reasons import Reason, restored, storable
 from .._datasets.items.item import Item, Place
 from .._datasets.items.places import Episode, Row
 from .._datasets.layouts import LAYOUTS
@@ -43,7 +44,10 @@ class Line(NamedTuple):
 
     def text(self) -> str:
         """One line of JSON, whose first text is the clip id."""
-        return f"{json.dumps([self.position, self.source, *_FIELDS(self.item)])}\n"
+        fields = _FIELDS(self.item)
+        if isinstance(self.item.problem, Reason) or isinstance(self.item.noticed, Reason):  # rare, and lists have millions
+            fields = storable(fields)
+        return f"{json.dumps([self.position, self.source, *fields])}\n"
 
 
 def read_lines(path: Path, clip_ids: Collection[str] | None = None) -> Iterator[Line]:
@@ -112,6 +116,8 @@ def _item(values: list) -> Item:
     about["crop"] = about["crop"] and tuple(about["crop"])
     about["expect"] = tuple(map(tuple, about["expect"]))
     about |= {name: tuple(about[name]) for name in ("window", "endings", "read_as")}
+    about["problem"] = restored(about["problem"])
+    about["noticed"] = restored(about["noticed"])
     about["row"] = about["row"] and Row(*about["row"])
     about["episode"] = about["episode"] and Episode(*about["episode"])
     return Item(**about)

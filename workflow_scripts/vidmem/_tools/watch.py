@@ -42,7 +42,7 @@ from .._base.seeding import seed_of, torch_stream
 from .._base.store import load_csv, save_csv
 from .._base.text import some
 from .._config.audit import CALIBRATED
-from .._datasets.items.item import UNREAD
+from .._datasets.items.item import is_unread
 from .._datasets.recording import Recording
 from .._listing.corpus import mark_repeats
 from .._listing.own_clips import listed_clips, own_source
@@ -308,7 +308,7 @@ class TrainingClips:
             True, shape[0], size, describe=describe, calibration=Calibration(negatives=_NEGATIVES, duplicate=ALIKE)
         )
         work = mark_repeats([({"fps": _FPS, "fit": "crop", "levels": levels}, item) for item in listed_clips(path, levels)])
-        if unread := [item for _, item in work if item.problem.startswith(UNREAD)]:
+        if unread := [item for _, item in work if is_unread(item.problem)]:
             example = f"{unread[0].name} ({unread[0].problem})"
             warnings.warn(f"vidmem.watch leaves out {some(len(unread), 'training file')}, such as {example}", stacklevel=2)
         listed = training_videos({"frames": shape[0], "size": size, "min_information": 0}, "own", work, whole=True)

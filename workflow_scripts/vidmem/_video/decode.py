@@ -15,6 +15,7 @@ from av.video.reformatter import VideoReformatter
 from PIL import Image, UnidentifiedImageError
 
 from .._base.machine.faults import raise_if_machine_fault
+from .._base.reasons import Code, Reason, caused_by, joined
 from ..errors import ClipError
 from .container import short_text
 from .display import has_alpha, pixel_aspect, traits_of, upright
@@ -108,7 +109,7 @@ def read_image(path: File, look: Look = USUAL) -> Footage:
     check_file(path)
     try:
         pixels, told = still_of(path, look)
-        return Footage(pixels[None], 0.0, "; ".join(told))
+        return Footage(pixels[None], 0.0, joined(*told))
     except Image.DecompressionBombError as error:
         raise too_large(f"more than {MAX_IMAGE_PIXELS / 1e6:g} megapixels") from error
     except UnidentifiedImageError as error:
@@ -118,8 +119,8 @@ def read_image(path: File, look: Look = USUAL) -> Footage:
         raise ClipError("undecodable", f"image: {short_text(error)}") from error
 
 
-FIRST_ONLY = "the file does not say how long it lasts: only its first window is read"
-FEWER = "fewer windows cover the video"
+FIRST_ONLY = Reason(Code.NO_FURTHER_WINDOW, "the file does not say how long it lasts: only its first window is read")
+FEWER = Reason(Code.NO_FURTHER_WINDOW, "fewer windows cover the video")
 """Why a further window of a video is no clip."""
 WORTH = 0.05  # a further window has to add at least this share of its length as new footage
 
@@ -214,7 +215,7 @@ class _Clip:
         self.latest = shown.start, shown.damaged
 
     def finish(self, video: Video | ReelVideo, fps: float, max_damaged: float) -> Footage | ClipError:
-        damage = f"{self.damaged} of {self.count} frames are damaged"
+        damage = Reason(Code.DAMAGED_FRAMES, f"{self.damaged} of {self.count} frames are damaged")
         if not self.count:
             ends = f"no frame at {self.start_s:g} s: the video ends at {video.end:.3f} s"
             return ClipError("undecodable", video.damage or ends)
@@ -225,8 +226,8 @@ class _Clip:
             reasons.append(f"a gap: one frame stands for {self.longest[0]:.3f} s, from {self.longest[1]:.3f} s on")
         if self.count < self.frames:
             ended = video.damage or f"the video ends at {video.end:.3f} s"
-            reasons.append(f"{self.count} of {self.frames} frames: {ended}")
-        return Footage(self.pictures[: self.count], fps, "; ".join(reasons), self.start_s)
+            reasons.append(caused_by(ended, Code.OTHER, f"{self.count} of {self.frames} frames"))
+        return Footage(self.pictures[: self.count], fps, joined(*reasons), self.start_s)
 
 
 def converted_frame(reformatter: VideoReformatter, shown: Shown, look: Look, **size: Any) -> tuple[np.ndarray, list[str]]:

@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import BinaryIO
 
 from .._base.file_faults import file_fault
+from .._base.reasons import Code, Reason
 from ..errors import ClipError
 
 File = Path | bytes
@@ -20,7 +21,7 @@ LOADING = threading.RLock()
 """Held while a file of many items is unpacked or indexed, so that the other threads wait and then share the result."""
 
 
-POINTER = "a Git LFS pointer and not the file itself: run git lfs pull"
+POINTER = Reason(Code.POINTER, "a Git LFS pointer and not the file itself: run git lfs pull")
 POINTER_START, _POINTER_BYTES = b"version https://git-lfs.github.com/spec/", 1024
 
 

@@ -5,8 +5,9 @@ from __future__ import annotations
 from PIL import Image
 
 from .._base.machine.faults import suppress_file_faults
+from .._base.reasons import Code, Reason
 
-FURTHER_IMAGES = "only the first of its images is compared: save each as a file"
+FURTHER_IMAGES = Reason(Code.FURTHER_IMAGES, "only the first of its images is compared: save each as a file")
 """Part of the reason of such a clip. It forbids the answer "no evidence"."""
 MP_ENTRIES = 0xB002
 """The field of a multi-picture JPEG that lists its images."""

@@ -17,6 +17,7 @@ from pillow_heif import register_heif_opener
 
 from .._base.levels import option_text
 from .._base.machine.system import stand_in
+from .._base.reasons import Code, Reason
 from .files import File
 from .further_images import FURTHER_IMAGES, has_further_images
 from .size_limits import MAX_FRAME_PIXELS, MAX_IMAGE_PIXELS, MAX_PIXELS_OF_FORMAT, check_size, strips
@@ -29,9 +30,8 @@ register_heif_opener()
 FORMATS = [name for name in "PNG JPEG BMP WEBP TIFF GIF JPEG2000 PPM AVIF HEIF".split() if name in Image.OPEN]
 """Formats that Pillow may open, whatever the file's name. For EPS it would run Ghostscript."""
 BACKGROUNDS = {"white": 255, "black": 0}
-COMPOSITED = "transparent parts: composited on"
 SCALED = "scaled to 8 bits"
-ALPHA_TRACK = "it has an alpha track"
+ALPHA_TRACK = Reason(Code.ALPHA_TRACK, "it has an alpha track")
 ALPHA_LOST = "alpha was lost: its alpha track is missing or damaged, so frames are read with the colours that are stored"
 FULL, SMALL = 65535, 2**14
 """Highest level of 16 bits, and the range up to which an image is stretched: sensors and scanners give 10 to 14 bits."""
@@ -81,7 +81,7 @@ def still_of(file: File, look: Look) -> tuple[np.ndarray, list[str]]:
         ClipError: it is too large. A damaged file raises what Pillow raises.
     """
     stack = stack_of(file)
-    others = [FURTHER_IMAGES] * stack.has_several
+    others: list[str] = [FURTHER_IMAGES] * stack.has_several
     with _without_warning():
         if stack.pages:
             file = first_page(file, stack.pages[0])
@@ -98,7 +98,8 @@ def still_of(file: File, look: Look) -> tuple[np.ndarray, list[str]]:
         pixels, done = found or _by_opencv(file, look, deep)
         if count > 1:
             with closing(open_picture(file)) as image:
-                others = [f"first of {count} frames: read as a still", *[FURTHER_IMAGES] * has_further_images(image)]
+                as_still = Reason(Code.READ_AS_STILL, f"first of {count} frames: read as a still")
+                others = [as_still, *[FURTHER_IMAGES] * has_further_images(image)]
     return pixels, others + done
 
 
@@ -156,7 +157,7 @@ def on_background(colours: np.ndarray, alpha: np.ndarray, look: Look) -> tuple[n
         own = alpha[rows, :, None].astype(np.uint16)
         pixels[rows] = (colours[rows] * own + BACKGROUNDS[look.transparency] * (255 - own) + 127) // 255
         changed = changed or not np.array_equal(pixels[rows], colours[rows])
-    return pixels, [f"{COMPOSITED} {look.transparency}"] * changed
+    return pixels, [Reason(Code.COMPOSITED, f"transparent parts: composited on {look.transparency}")] if changed else []
 
 
 def pixels_of(image: Image.Image, look: Look) -> tuple[np.ndarray, list[str]]:
@@ -206,7 +207,8 @@ def _scaled(read: Rows, height: int, width: int, levels: str | Sequence[float]) 
     convert = as_bytes(np.arange(FULL + 1)).take if tabled else as_bytes
     for rows, values in zip(strips(height, width), parts()):
         pixels[rows] = convert(values)
-    return pixels, [] if shifted else [f"levels {low:g} to {high:g} {SCALED}"]
+    used = f"{low:g} to {high:g}"
+    return pixels, [] if shifted else [Reason(Code.SCALED, f"levels {used} {SCALED}", {Code.SCALED: used})]
 
 
 def _used_range(parts: Callable[[], Iterator[np.ndarray]], count: int) -> tuple[float, float] | None:

@@ -6,6 +6,8 @@ from itertools import accumulate
 
 import numpy as np
 
+from .._base.reasons import Code, Reason
+
 SHADES, SPECKS = 24, 1e-4
 """A frame is of one colour if hardly any pixel (SPECKS) differs from the others by more than SHADES in any channel."""
 RELATED = 0.05
@@ -35,9 +37,10 @@ def why_empty(frames: np.ndarray) -> str:
     # Frame by frame, because the first one nearly always decides.
     apart = accumulate(map(_pixels_apart, frames))
     if all(count / frames[..., 0].size < SPECKS for count in apart):
-        return "every frame is of one colour, as a safety checker, numbers that overflow or pixels of 0 to 1 leave it"
+        causes = "a safety checker, numbers that overflow or pixels of 0 to 1"
+        return Reason(Code.BLANK, f"every frame is of one colour, as {causes} leave it")
     if all(neighbour_correlation(grey_levels(frame[None])[0]) < RELATED for frame in frames):
-        return "every frame is noise, as too few steps or another scheduler leave it"
+        return Reason(Code.BLANK, "every frame is noise, as too few steps or another scheduler leave it")
     return ""
 
 

@@ -10,10 +10,9 @@ import cv2
 import numpy as np
 import PIL
 
+from .._base.reasons import Code, Reason, code_of
 from ..errors import ClipError, VidmemError
 
-INTERNAL = "internal error"
-"""Beginning of the reason of a clip that our own code failed on. Its status is 'failed'."""
 REPEATED, RATE = 3, 0.01
 """Reading stops once so many files, and this fraction of all files so far, have met an internal error."""
 PROGRAMMING = (AttributeError, TypeError, NameError)
@@ -36,7 +35,8 @@ def as_failure(error: Exception, message: str) -> ClipError:
     """The row of a file that met an internal error. It names our last line before the error, and the decoders."""
     frames = [frame for frame in traceback.extract_tb(error.__traceback__) if Path(frame.filename).is_relative_to(LIBRARY)]
     place = f"{Path(frames[-1].filename).relative_to(LIBRARY)}, line {frames[-1].lineno}"
-    return ClipError("failed", f"{INTERNAL}: {message} (vidmem/{place}, PyAV {av.__version__}, Pillow {PIL.__version__})")
+    text = f"internal error: {message} (vidmem/{place}, PyAV {av.__version__}, Pillow {PIL.__version__})"
+    return ClipError("failed", Reason(Code.INTERNAL_ERROR, text))
 
 
 class InternalErrors:
@@ -53,7 +53,7 @@ class InternalErrors:
             VidmemError: internal errors repeat; see REPEATED.
         """
         self._seen += 1
-        if internal := next((reason for reason in reasons if reason.startswith(INTERNAL)), ""):
+        if internal := next((reason for reason in reasons if code_of(reason) is Code.INTERNAL_ERROR), ""):
             self._reasons[file] = internal
         if len(self._reasons) >= max(REPEATED, RATE * self._seen):
             raise self._error()

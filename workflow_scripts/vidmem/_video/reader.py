@@ -13,6 +13,7 @@ from functools import cached_property
 import av
 
 from .._base.cache import note_fault
+from .._base.reasons import Code, caused_by, code_of, has_code
 from .._compat.old_tuples import FormerTuple
 from ..errors import ClipError
 from .container import (
@@ -106,7 +107,8 @@ class Video:
         self._frames = self._decode()
         first = next(self._frames, None)
         if first is None:
-            raise ClipError("skipped" if self.damage == _GROWN.reason else "undecodable", self.damage or "no decodable frame")
+            status = "skipped" if code_of(self.damage) is Code.TOO_LARGE else "undecodable"
+            raise ClipError(status, self.damage or "no decodable frame")
         self._first = [first]  # shown_at takes it out, so that its memory is freed
         self._now: tuple[Shown, Shown | None] | None = None  # the frame that is shown, and the next one
         self.remembered: dict[float, tuple[Shown, float]] | None = None  # see shown_at
@@ -290,7 +292,7 @@ class Video:
                 frames = packet.decode()
             except (av.FFmpegError, ValueError) as error:
                 self._check_machine(error)
-                self._note(ValueError(_GROWN.reason) if self._is_refused(error) else error)
+                self._note(_GROWN if self._is_refused(error) else error)
                 broken.latest, spoiled, frames = packet.pts, True, []
             self._begins_damaged |= spoiled and math.isnan(self._origin)
             damaged, since = (True, 0) if spoiled else (damaged, since)
@@ -327,7 +329,8 @@ class Video:
     def _is_refused(self, error: Exception) -> bool:
         """Whether the decoder failed at the limit on pixels. Some decoders then have the new size, and others none."""
         pixels = math.prod(stored_size(self.stream))
-        refused = isinstance(error, av.ArgumentError) or _GROWN.reason in self.damage  # frames that refer to it fail, too
+        # Frames that refer to a refused one fail, too.
+        refused = isinstance(error, av.ArgumentError) or has_code(self.damage, Code.TOO_LARGE)
         return pixels > MAX_FRAME_PIXELS or (not pixels and refused)
 
     def _is_at_joint(self, packet: av.Packet) -> bool:
@@ -371,7 +374,8 @@ class Video:
 
     def _note(self, error: Exception) -> None:
         note_fault(error)
-        self.damage = f"damaged after {self.end:.3f} s: {short_text(error)}" if self.end else short_text(error)
+        cause = _GROWN.reason if error is _GROWN else short_text(error)
+        self.damage = caused_by(cause, Code.OTHER, f"damaged after {self.end:.3f} s") if self.end else cause
 
 
 def _bytes_of(frame: av.VideoFrame) -> int:

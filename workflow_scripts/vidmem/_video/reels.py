@@ -18,6 +18,7 @@ from PIL import Image
 
 from .._base.cache import note_fault
 from .._base.machine.faults import raise_if_machine_fault, suppress_file_faults
+from .._base.reasons import Code, Reason, code_of
 from ..errors import ClipError
 from .container import short_text
 from .files import File, state_of
@@ -26,7 +27,7 @@ from .images import USUAL, Look, open_picture, pixels_of
 from .reader import EARLY_S, Shown, Video, open_video
 from .size_limits import MAX_FRAME_PIXELS, check_size, too_large
 
-ANIMATION = "an animated image: read as a video"
+ANIMATION = Reason(Code.ANIMATION, "an animated image: read as a video")
 FAULTS = (OSError, ValueError, EOFError, SyntaxError, RuntimeError, Image.DecompressionBombError)
 """What Pillow raises on a damaged image."""
 
@@ -77,8 +78,8 @@ class ReelVideo:
         except ClipError as error:
             note_fault(error.__cause__)
             pixels, told, damaged, self.damage = np.zeros((16, 16, 3), np.uint8), [], True, error.reason
-        kinds = {note.partition(" ")[0] for note in self.traits}  # each frame has other levels
-        self.traits += [note for note in told if note.partition(" ")[0] not in kinds]
+        kinds = {*map(code_of, self.traits)}  # each frame has other levels
+        self.traits += [note for note in told if code_of(note) not in kinds]
         frame = av.VideoFrame.from_ndarray(np.ascontiguousarray(pixels), format="rgb24")
         return Shown(self._starts[number], self._starts[number + 1], frame, damaged, False, False)
 

@@ -5,6 +5,7 @@ Below them a file is decoded within the 2,000 MB of a reading job. docs/referenc
 
 from __future__ import annotations
 
+from .._base.reasons import Code, Reason
 from ..errors import ClipError
 
 MAX_IMAGE_PIXELS = 160_000_000
@@ -19,13 +20,11 @@ MAX_DECODER_BYTES = 1_300_000_000
 """Most bytes of the frames that a video's decoder holds at once."""
 STRIP_PIXELS = 2**20
 """Pixels that are converted at once, so that wide types never hold a whole image."""
-TOO_LARGE = "too large to decode"
-"""How the reason of a file beyond a limit begins."""
 
 
 def too_large(what: str) -> ClipError:
     """The error for a file beyond a limit."""
-    return ClipError("skipped", f"{TOO_LARGE}: {what}; scale it down")
+    return ClipError("skipped", Reason(Code.TOO_LARGE, f"too large to decode: {what}; scale it down"))
 
 
 def check_size(width: int, height: int, most: int) -> None:

@@ -21,7 +21,8 @@ from typing import TYPE_CHECKING
 from .._base.file_faults import file_fault
 from .._base.folder_walk import walk_folder
 from .._base.machine.faults import suppress_file_faults
-from .._compat.older_audits import DARK, DEEP, MATROSKA, NOTED
+from .._base.reasons import REASON_COLUMNS, Code, code_of, is_mainly, mentions, reasons_in
+from .._compat.older_audits import DARK, DEEP, MATROSKA
 from ..errors import ClipError
 
 if TYPE_CHECKING:
@@ -30,8 +31,8 @@ if TYPE_CHECKING:
 
 DECODERS = {"av": "av", "PIL": "pillow", "pillow_heif": "pillow-heif", "cv2": "opencv-python-headless"}
 """Module that decodes or resizes footage -> its distribution."""
-MISFILED = ("AttributeError:", "TypeError:", "NameError:")
-"""Beginnings of the reasons of internal errors that releases stored as 'undecodable'."""
+MISREAD = (Code.READ_AS_STILL, Code.TRANSPARENCY_IGNORED)
+"""Codes of the clips that releases may have misread."""
 
 WHOLE = "whole"
 """Stands for the hash of a video that was searched whole."""
@@ -87,9 +88,9 @@ def failures_of(table: str) -> Failures:
     """
     from .._base.store import load_table
 
-    clips = load_table(table, ["clip_id", "status", "reason"])
+    clips = load_table(table, ["clip_id", "status", *REASON_COLUMNS])
     failed = clips[clips["status"].isin(["undecodable", "failed"])]
-    return dict(zip(failed["clip_id"], zip(failed["status"], failed["reason"])))
+    return dict(zip(failed["clip_id"], zip(failed["status"], reasons_in(failed))))
 
 
 def sample_failures(failures: Failures, failed_again: Counter[str]) -> Failures:
@@ -122,17 +123,17 @@ def suspects_of(table: str) -> Mapping[str, tuple[str, bool]]:
         VidmemError: the table is damaged.
     """
     from .._base.store import load_table
-    from .._video.images import ALPHA_TRACK
 
     clips = load_table(table)
-    noted = clips["reason"].str.contains("|".join(map(re.escape, NOTED))).astype(bool)
-    dark = (clips["information"] < DARK) & ((clips["count"] == 1) | clips["reason"].str.startswith("information "))
+    noted = mentions(clips, *MISREAD)
+    has_low_information = is_mainly(clips, Code.LOW_INFORMATION)
+    dark = (clips["information"] < DARK) & ((clips["count"] == 1) | has_low_information)
     files = clips.loc[dark, "provenance"].map(lambda provenance: json.loads(provenance).get("file") or DEEP[0])
     deep = clips.index.isin([row for row, file in files.items() if file.lower().endswith(DEEP)])
     if "pixels" not in clips:
         return {}
-    unmarked = ~clips["reason"].str.contains(ALPHA_TRACK, regex=False)
-    moving = clips[((clips["fps"] > 0) | clips["reason"].str.startswith("information ")) & unmarked]
+    unmarked = ~mentions(clips, Code.ALPHA_TRACK)
+    moving = clips[((clips["fps"] > 0) | has_low_information) & unmarked]
     moving = moving[~moving["provenance"].str.contains(_NAMES_MP4)]  # parsing millions of them would take minutes
     found = {}
     for clip_id, pixels, provenance in zip(moving["clip_id"], moving["pixels"], map(json.loads, moving["provenance"])):
@@ -214,15 +215,13 @@ def sample_files(name: str, model: dict) -> list[tuple[Item, Wanted]]:
 def is_read_otherwise(failures: Failures, files: Iterable[tuple[Item, Wanted]]) -> bool:
     """Whether one of the failed clips gets another status now. A file that has vanished changes nothing."""
     from .._datasets.reading import read_items
-    from .._video.files import POINTER
-    from .._video.internal_errors import INTERNAL
 
     for item, wanted in files:
         status, reason = failures.get(item.clip_id, ("", ""))
-        if not item.problem and (status == "undecodable" or reason.startswith(INTERNAL)):
+        if not item.problem and (status == "undecodable" or code_of(reason) is Code.INTERNAL_ERROR):
             (now,) = read_items([item], wanted)
-            corrected = reason.startswith(MISFILED) and now.reason != reason
-            there = now.status not in ("missing", "gone") or now.reason.startswith(POINTER)
+            corrected = code_of(reason) is Code.MISFILED_ERROR and code_of(now.reason) is not Code.MISFILED_ERROR
+            there = now.status not in ("missing", "gone") or code_of(now.reason) is Code.POINTER
             if there and (now.status != status or corrected):
                 return True
     return False

@@ -13,7 +13,7 @@ from trainer_folders import animated, fill, footage, listed, pan, view
 from vidmem._audit.report.left_out import left_out_of_samples
 from vidmem._audit.report.notes import left_out_notes
 from vidmem._datasets.contents import glimpses
-from vidmem._datasets.items.roles import Role, reason_of
+from vidmem._datasets.items.roles import Role, explanation_of
 from vidmem._listing.corpus import list_source
 from vidmem._listing.folders import previews
 from vidmem._listing.roles import vocabulary
@@ -38,7 +38,7 @@ def notes(folder):
 
 
 def roles(folder, **keys):
-    return {name: reason_of(item.problem, item.read_as).role for name, item in listed(folder, **keys).items()}
+    return {name: explanation_of(item.problem, item.read_as).role for name, item in listed(folder, **keys).items()}
 
 
 def save(path, content):

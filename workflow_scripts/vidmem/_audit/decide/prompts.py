@@ -6,7 +6,7 @@ import pandas as pd
 
 from ..._base.clip_table import usable
 from ..._base.identity import hash_text, slug
-from ..._datasets.items.item import UNREAD
+from ..._base.reasons import Code, is_mainly
 from ..._datasets.sample_provenance import file_of
 from ..._listing.trainers.named_prompts import prompts_in_names
 
@@ -16,7 +16,7 @@ NAMED_PROMPT = "named-"
 
 def with_named_prompts(clips: pd.DataFrame) -> pd.DataFrame:
     """A clip table with those prompt ids. Only samples that were generated elsewhere, and have no caption, can change."""
-    bare = clips[(clips["caption"] == "") & clips["prompt_id"].str.startswith("f-") & ~clips["reason"].str.startswith(UNREAD)]
+    bare = clips[(clips["caption"] == "") & clips["prompt_id"].str.startswith("f-") & ~is_mainly(clips, Code.UNREAD)]
     files = bare["provenance"].map(file_of)
     labels = prompts_in_names([*filter(None, files)])
     if not labels:

@@ -20,6 +20,7 @@ from ..._base.cache import Entry, array_hash, claim_room, get_all, load_all
 from ..._base.clip_table import DEFAULTS, clip_table
 from ..._base.machine.faults import raise_if_machine_fault
 from ..._base.machine.threads import in_order
+from ..._base.reasons import Code, Reason, has_code, joined, reason_cells, reason_in
 from ..._base.store import ArrayWriter, save_table
 from ..._config.coverage import LONGEST_VIDEO_S
 from ..._config.first_pass import SMALL_PRESET
@@ -43,8 +44,8 @@ from .full_batches import Rest, in_full_batches, take_batches
 from .plain_pictures import plain_descriptors, shipped_descriptors, without_plain
 
 _Key = TypeVar("_Key")
-REASONS_OF_FIRST_WINDOW = ("information ", "every frame is", "frames are damaged")
-"""Parts of reasons that hold for the first window of a video, and perhaps not for the rest."""
+CODES_OF_FIRST_WINDOW = (Code.LOW_INFORMATION, Code.BLANK, Code.DAMAGED_FRAMES)
+"""Codes of reasons that hold for the first window of a video, and perhaps not for the rest."""
 KEYFRAMES_AT_ONCE = 16
 """Keyframes that are held at their full size. On a CPU, they are a batch of the network."""
 THUMBNAILS_AT_ONCE = 64
@@ -213,7 +214,7 @@ def index_video(
         chosen = keyframes(undamaged(), 1 if every_frame else spacing(recording.fps, expected if sample else 0))
         groups = iter(lambda: [*islice(chosen, KEYFRAMES_AT_ONCE)], [])
         if not (batches := [*(map(described, groups) if rest else in_order(described, groups, min(threads, 2)))]):
-            raise ClipError("undecodable", f"{damaged} of {count} frames are damaged")
+            raise ClipError("undecodable", Reason(Code.DAMAGED_FRAMES, f"{damaged} of {count} frames are damaged"))
         return count, *map(np.concatenate, zip(*batches)), damaged, seconds
 
     entry = Entry(recording.key, lambda: describe.key(), sample, longest_s, every_frame)
@@ -319,8 +320,8 @@ def indexed_rows(
     decoded = in_order(indexed, read, threads)
     finished = in_full_batches(decoded, describe.of_inputs, describe.batch) if fills_batches else (one for one, _ in decoded)
     for item, count, row, video in finished:
-        if not item.problem:  # else the reason is the user's text
-            errors.see(str(item.place), [row["reason"]])
+        if not item.problem:  # else no file was read
+            errors.see(str(item.place), [reason_in(row)])
         yield row | {"first": first}, video
         first += count
     errors.end()
@@ -330,12 +331,12 @@ def _indexed_row(
     row: dict, item: Item, wanted: Wanted, sample: bool, longest_s: float, index: Callable[[Recording], Features]
 ) -> tuple[dict, Features | None]:
     doubted = row["status"] not in USABLE
-    if doubted and (item.problem or not any(part in row["reason"] for part in REASONS_OF_FIRST_WINDOW)):
+    if doubted and (item.problem or not has_code(reason_in(row), *CODES_OF_FIRST_WINDOW)):
         return row, None
     try:
         video = index(Recording.of_item(item, wanted))
         if doubted and not _shows_something(video, wanted, sample):
-            raise ClipError(row["status"], row["reason"])
+            raise ClipError(row["status"], reason_in(row))
         return _with_video(row, video, wanted, longest_s), video
     except WeightsError:
         raise
@@ -343,7 +344,7 @@ def _indexed_row(
         raise_if_machine_fault(error, str(item.place))
         failed = failed_record(error, wanted.size)
         provenance = json.loads(row["provenance"]) | {"first_window": {key: row[key] for key in ("status", "count")}}
-        return row | {"status": failed.status, "reason": failed.reason, "provenance": json.dumps(provenance)}, None
+        return row | {"status": failed.status, **reason_cells(failed.reason), "provenance": json.dumps(provenance)}, None
 
 
 def _shows_something(video: Features, wanted: Wanted, sample: bool) -> bool:
@@ -360,7 +361,7 @@ def _with_video(row: dict, video: Features, wanted: Wanted, longest_s: float) ->
     present_s = read_s if seconds is None else seconds[1]
     cut_short = present_s > read_s + SLACK_S or (limited and seconds is None)
     read_s = min(read_s, present_s) if cut_short else present_s
-    why = [f"{damaged_s:g} s of its frames are damaged"] if video.damaged else []
+    why: list[str] = [Reason(Code.DAMAGED_FRAMES, f"{damaged_s:g} s of its frames are damaged")] if video.damaged else []
     if cut_short:
         why.append(f"it is longer than longest_video_s, {longest_s:g} s" if limited else f"it breaks off at {read_s:.1f} s")
     compared_s = max(0.0, read_s - damaged_s)
@@ -370,8 +371,7 @@ def _with_video(row: dict, video: Features, wanted: Wanted, longest_s: float) ->
     if row["status"] not in USABLE:
         provenance["first_window"] = {key: row[key] for key in ("status", "count")}
         row = row | {"status": "ok", "reason": "", "count": min(wanted.frames, recording.frames), "fps": recording.fps}
-    reason = "; ".join(filter(None, (row["reason"], *why)))
-    return row | {"provenance": json.dumps(provenance, sort_keys=True), "reason": reason}
+    return row | {"provenance": json.dumps(provenance, sort_keys=True)} | reason_cells(joined(reason_in(row), *why))
 
 
 def _row_table(keyframes: Mapping[str, np.ndarray], computed_by: str, every_frame: bool = False) -> pd.DataFrame:

@@ -104,7 +104,7 @@ def _conflicts(keeping: Keeping, pairs: pd.DataFrame) -> dict[str, str]:
 
 def _items(clips: pd.DataFrame) -> pd.DataFrame:
     """The images and videos of a clip table, by their ids. `reason` says what of them was not compared."""
-    clips = clips[is_usable(clips) | ~clips["reason"].str.startswith(SIDE_FILES)].drop_duplicates("clip_id")
+    clips = clips[is_usable(clips) | ~is_mainly(clips, *SIDE_FILES)].drop_duplicates("clip_id")
     about = [*map(json.loads, clips["provenance"])]
     seconds = [one.get("seconds", {}) for one in about]
     unread = zip(is_usable(clips), (one.get("why") for one in seconds), clips["reason"])

@@ -15,6 +15,7 @@ from ..._base.cache import Entry
 from ..._base.hashes import hash_file
 from ..._base.logs import LOGGER, progress
 from ..._base.machine.threads import in_order
+from ..._base.reasons import reason_cells
 from ..._datasets.recording import Recording
 from ..._metrics.background import GRID, on_grid
 from ..._metrics.registry import KINDS
@@ -99,7 +100,7 @@ def _of_recordings(videos: Iterable[Any], settings: Settings, embed: bool) -> Ex
                 video = Features(recording, np.zeros(0), np.zeros(0))
             yield row | {"count": video.recording.frames}, video
         except ClipError as error:
-            yield row | {"status": error.status, "reason": error.reason}, None
+            yield row | {"status": error.status, **reason_cells(error.reason)}, None
 
 
 def _of_windows(videos: Iterable[Any], settings: Settings, embed: bool) -> Extracted:

@@ -14,6 +14,7 @@ import pandas as pd
 from ..._base.clip_table import usable
 from ..._base.logs import progress
 from ..._base.machine.threads import in_order
+from ..._base.reasons import Code, code_of
 from ..._base.store import stacked
 from ..._datasets.recent_frames import holding_frames
 from ..._datasets.recording import Recording, Recordings
@@ -22,7 +23,7 @@ from ..._video_paper.method.content import gsscd
 from ..extract.clip_features import ClipFeatures
 from ..extract.indexing import Describer, Features, as_set, index_video, stored_video
 from ..search.content_search import search_content
-from ..search.full_content import MIN_RESCORED_SCORE, NOT_RESCORED, below, rescored_segments
+from ..search.full_content import MIN_RESCORED_SCORE, below, rescored_segments
 from ..search.full_motion import FullMotion
 from ..search.given_frames import after_inputs, beyond_inputs, counted_from_start, given_pairs
 from ..search.matches import COLUMNS
@@ -211,8 +212,9 @@ def _after_first_pass(pairs: _Pairs, settings: Settings, describe_fully: Describ
         return rough, rescored_segments(rough, sample, among, describe_fully, pairs.min_rescored, target)
 
     found = list(progress(in_order(segments_of, sorted(seeds), settings.threads), "refine", len(seeds), "video"))
-    segments = _segment_table(segment for _, full in found for segment in full)
-    is_unread = segments["note"].str.startswith(NOT_RESCORED)
+    rescored = [segment for _, full in found for segment in full]
+    segments = _segment_table(rescored)
+    is_unread = segments["note"].isin([segment.note for segment in rescored if code_of(segment.note) is Code.NOT_RESCORED])
     scored = segments.assign(preset=is_unread.map({False: describe_fully.computed_by, True: settings.describe.computed_by}))
     if pairs.are_real:  # their further matches name their duplicates, and stand in for them
         further = _segment_table(segment for rough, _ in found for segment in rough)

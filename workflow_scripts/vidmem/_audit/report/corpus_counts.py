@@ -33,7 +33,7 @@ class CorpusCounts:
         self.has_only_stills = True
         statuses = Counter[str]()
         unusable = {"training": Unusable(), "held_out": Unusable()}
-        for rows in shards.each("split", "status", "reason", "provenance", "count", "copies"):
+        for rows in shards.each("split", "status", "reason", "reason_code", "provenance", "count", "copies"):
             clips = rows[is_clip(rows)]
             training = clips[clips["split"].isin(REFERENCE_SPLITS)]
             self.n_rows += len(clips)

@@ -12,13 +12,13 @@ import pandas as pd
 from ..._base.clip_shards import ClipShards
 from ..._base.clip_table import REFERENCE_SPLITS, choose_negatives, is_usable, usable
 from ..._base.identity import video_of
-from ..._base.lists.caption_text import why_lost
 from ..._base.machine.faults import raise_if_machine_fault, suppress_file_faults
+from ..._base.reasons import REASON_COLUMNS, Code, code_of, detail_of, is_mainly, mentions, reasons_in
 from ..._base.shards import load_shards
 from ..._base.store import load_table, stacked
 from ..._config.coverage import has_only_pairs, is_whole, why_not_whole
 from ..._config.first_pass import has_first_pass, stored_estimator, stored_preset
-from ..._datasets.items.item import UNREAD, UNREAD_ARRAYS, Item, has_own_files
+from ..._datasets.items.item import UNREAD_ARRAYS, Item, has_own_files, is_unread, without_heading
 from ..._datasets.listing_calls import find_items
 from ..._datasets.reading import Wanted
 from ..._datasets.recording import SLACK_S, Recording
@@ -29,11 +29,7 @@ from ..._listing.folders.sequences import EVERY_FRAME
 from ..._listing.folders.tiff_pages import TIFF_PAGES
 from ..._listing.samples.listing import list_made
 from ..._metrics.registry import GSSCD
-from ..._video.files import POINTER
 from ..._video.further_images import FURTHER_IMAGES
-from ..._video.images import ALPHA_TRACK, COMPOSITED, SCALED
-from ..._video.reels import ANIMATION
-from ..._video.size_limits import TOO_LARGE
 from ...errors import VidmemError
 from ..calibrate.calibration import FLOOR
 from ..decide.prompts import NAMED_PROMPT
@@ -44,9 +40,9 @@ from .searched_part import part_key
 
 ASKED = 1000
 """Most videos of a side whose files are asked for their length, where windows were read. Larger sides give a sample."""
-NOTED = {"animations": ANIMATION, "transparency": COMPOSITED, "levels": SCALED, "pointers": POINTER}
-NOTED |= {"alpha_tracks": ALPHA_TRACK, "size_limits": TOO_LARGE, "further_images": FURTHER_IMAGES}
-"""Conventions of the decoder -> what the reason of such a clip says."""
+NOTED = {"animations": Code.ANIMATION, "transparency": Code.COMPOSITED, "levels": Code.SCALED, "pointers": Code.POINTER}
+NOTED |= {"alpha_tracks": Code.ALPHA_TRACK, "size_limits": Code.TOO_LARGE, "further_images": Code.FURTHER_IMAGES}
+"""Conventions of the decoder -> the code of such a clip's reason."""
 
 
 def coverage_of(run: Results, name: str) -> dict[str, Any]:
@@ -75,11 +71,11 @@ def _of_corpus(run: Results, corpus: str) -> dict[str, Any]:
     """The keys that take a pass over a corpus. All its models share them."""
     shards = run.clip_shards(f"corpus-{corpus}")
     sources = run.settings["corpora"][corpus]["sources"]
-    training = (clips[clips["split"].isin(REFERENCE_SPLITS)] for clips in shards.each("split", "reason", "provenance"))
+    training = (clips[clips["split"].isin(REFERENCE_SPLITS)] for clips in shards.each("split", "provenance", *REASON_COLUMNS))
     absent = unread_keys(training) | _excluded(source for source in sources if source["split"] != "heldout")
-    absent |= lost_captions(shards.each("clip_id", "status", "reason", "provenance"))
+    absent |= lost_captions(shards.each("clip_id", "status", "provenance", *REASON_COLUMNS))
     if any(map(has_own_files, sources)):
-        absent |= left_out_of_training(shards.each("split", "reason", "provenance"))
+        absent |= left_out_of_training(shards.each("split", "provenance", *REASON_COLUMNS))
     if is_whole(run.settings):
         videos = _of_videos(run, f"corpus-{corpus}", corpus, REFERENCE_SPLITS)
         return {"training": videos.coverage() | absent, "sha256": videos.sha256()}
@@ -205,7 +201,7 @@ def _first_pass(run: Results, corpus: str) -> dict[str, Mapping]:
 def add_reading(verdict: dict[str, Any], run: Results, name: str) -> None:
     """Give the verdict on a model the key `read_as`."""
     model = run.settings["models"][name]
-    real = run.clip_shards(f"corpus-{model['corpus']}").each("provenance", "reason")
+    real = run.clip_shards(f"corpus-{model['corpus']}").each("provenance", "reason_code")
     sources = run.settings["corpora"][model["corpus"]]["sources"]
     verdict["read_as"] = {
         "training": list(run.compute_once(lambda: _marks(real, sources), ("read as", model["corpus"]))),
@@ -231,8 +227,9 @@ def lost_captions(parts: Iterable[pd.DataFrame]) -> dict[str, Any]:
     count = 0
     first: tuple[str, str] | None = None
     for clips in parts:
-        for row in usable(clips[clips["reason"] != ""]).itertuples():
-            if why := why_lost(row.reason):
+        rows = usable(clips[mentions(clips, Code.LOST_CAPTION)])
+        for row, reason in zip(rows.itertuples(), reasons_in(rows)):
+            if why := detail_of(reason, Code.LOST_CAPTION):
                 count += 1
                 lost = json.loads(row.provenance).get("file") or row.clip_id, why
                 first = min(first or lost, lost)
@@ -244,13 +241,13 @@ def _marks(parts: Iterable[pd.DataFrame], entries: Iterable[Mapping[str, Any]]) 
     for clips in parts:
         marked = clips.loc[clips["provenance"].str.contains('"read_as": [', regex=False), "provenance"]
         found |= {mark for provenance in marked for mark in json.loads(provenance).get("read_as", ())}
-        found |= {mark for mark, note in NOTED.items() if clips["reason"].str.contains(note, regex=False).any()}
+        found |= {mark for mark, code in NOTED.items() if mentions(clips, code).any()}
     return sorted(found)
 
 
 def unread_rows(clips: pd.DataFrame) -> pd.DataFrame:
     """The rows of a clip table whose files may hold images or videos that were not read."""
-    return clips[clips["reason"].str.startswith(UNREAD) | clips["reason"].str.contains(FURTHER_IMAGES, regex=False)]
+    return clips[is_mainly(clips, Code.UNREAD) | mentions(clips, Code.FURTHER_IMAGES)]
 
 
 def unread_keys(parts: Iterable[pd.DataFrame]) -> dict[str, Any]:
@@ -263,13 +260,13 @@ def unread_keys(parts: Iterable[pd.DataFrame]) -> dict[str, Any]:
     for clips in parts:
         rows = unread_rows(clips)
         n_unread += len(rows)
-        for about, why in zip(map(json.loads, rows["provenance"]), rows["reason"]):
-            files.append((about.get("file", ""), why if why.startswith(UNREAD) else FURTHER_IMAGES))
+        for about, why in zip(map(json.loads, rows["provenance"]), reasons_in(rows)):
+            files.append((about.get("file", ""), why if is_unread(why) else FURTHER_IMAGES))
             n_containers += not {EMBEDDED_IMAGES, EVENT_FILES}.isdisjoint(about.get("read_as", ()))
             n_arrays += not {UNREAD_ARRAYS, TIFF_PAGES}.isdisjoint(about.get("read_as", ()))
-            n_in_part += not why.startswith(UNREAD)
+            n_in_part += not is_unread(why)
         files = sorted(files)[:NAMED]
-    named = [{"file": file, "reason": why.removeprefix(f"{UNREAD}: ")} for file, why in files]
+    named = [{"file": file, "reason": str(without_heading(why)), "reason_code": str(code_of(why))} for file, why in files]
     counts = {"n_unread": n_unread, "n_unread_containers": n_containers, "n_unread_arrays": n_arrays}
     counts |= {"n_read_in_part": n_in_part} if n_in_part else {}
     return counts | {"unread": named} if files else {}

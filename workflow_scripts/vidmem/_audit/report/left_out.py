@@ -11,8 +11,9 @@ from typing import Any
 import pandas as pd
 
 from ..._base.machine.faults import suppress_file_faults
+from ..._base.reasons import Code, code_of, is_mainly, reasons_in
 from ..._datasets.items.places import array_name
-from ..._datasets.items.roles import BY_MARK, HIDDEN, NAMED_ARRAYS, OTHER_SIDE, TEST_ARRAYS, reason_of
+from ..._datasets.items.roles import BY_MARK, NAMED_ARRAYS, OTHER_SIDE, TEST_ARRAYS, explanation_of
 from ..._listing.samples.listing import left_out_items
 from ...errors import VidmemError
 from .covered_videos import NAMED
@@ -26,10 +27,11 @@ def left_out_of_training(parts: Iterable[pd.DataFrame]) -> dict[str, Any]:
 
     def entries(clips: pd.DataFrame) -> Iterator[_Entry]:
         is_marked = clips["provenance"].str.contains("|".join(f'"{mark}"' for mark in BY_MARK))
-        for row in clips[is_marked | clips["reason"].str.startswith((OTHER_SIDE, HIDDEN))].itertuples():
+        named = clips[is_marked | is_mainly(clips, *OTHER_SIDE, Code.HIDDEN)]
+        for row, reason in zip(named.itertuples(), reasons_in(named)):
             about = json.loads(row.provenance)
             if row.split != "heldout" or TEST_ARRAYS in about.get("read_as", ()):
-                yield about.get("file", ""), row.reason, about.get("read_as", ())
+                yield about.get("file", ""), reason, about.get("read_as", ())
 
     return _keys(entry for clips in parts for entry in entries(clips))
 
@@ -50,11 +52,14 @@ def _keys(entries: Iterable[_Entry]) -> dict[str, Any]:
     for name, problem, marks in entries:
         if TEST_ARRAYS in marks:
             arrays["held_out_arrays"].add(array_name(name))
-        elif problem.startswith(OTHER_SIDE) and NAMED_ARRAYS in marks:
+        elif code_of(problem) in OTHER_SIDE and NAMED_ARRAYS in marks:
             arrays["left_out_arrays"].add(array_name(name))
-        elif (reason := reason_of(problem, marks)).is_named:
-            others[reason.words].append(name)
-    left_out = [{"reason": words, "n": len(names), "files": _examples(names)} for words, names in sorted(others.items())]
+        elif (explanation := explanation_of(problem, marks)).is_named:
+            others[explanation.words].append(name)
+    left_out = [
+        {"reason": str(words), "reason_code": str(code_of(words)), "n": len(names), "files": _examples(names)}
+        for words, names in sorted(others.items())
+    ]
     return {key: sorted(names)[:NAMED] for key, names in sorted(arrays.items())} | ({"left_out": left_out} if left_out else {})
 
 

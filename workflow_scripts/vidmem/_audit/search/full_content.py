@@ -13,6 +13,7 @@ import numpy as np
 import pandas as pd
 
 from ..._base.cache import Entry, get_all
+from ..._base.reasons import Code, caused_by
 from ..._datasets.recording import Recording
 from ..._video.keyframes import indexed_part
 from ..._video.regions import Box, cut_region
@@ -93,7 +94,7 @@ def _rescored(segment: Segment, seeds: Sequence[Seed], sample: Recording, source
     try:
         best = best_at_full_size(seeds, sample, source, describe)
     except ClipError as error:
-        return replace(segment, note=f"{NOT_RESCORED}: {error.reason}")
+        return replace(segment, note=caused_by(error.reason, Code.NOT_RESCORED, NOT_RESCORED))
     return replace(segment, score=best.score, query_frame=best.sample_frame, reference_frame=best.source_frame)
 
 

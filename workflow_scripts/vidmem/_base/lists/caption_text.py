@@ -9,6 +9,8 @@ from __future__ import annotations
 import codecs
 import re
 
+from ..reasons import Code, caused_by
+
 MARKS = (
     (codecs.BOM_UTF8, "utf-8"),
     (codecs.BOM_UTF32_LE, "utf-32-le"),  # before UTF-16, whose mark begins this one
@@ -57,18 +59,12 @@ def checked_text(text: str) -> tuple[str, str]:
     return ("", f"it has the character U+{ord(found[0]):04X}") if found else (text, "")
 
 
-def no_caption(fault: str) -> str:
-    """What the row of a clip says whose caption is left out for a fault; '' without one."""
-    return f"no caption: {fault}" if fault else ""
+def no_caption(fault: str, what: str = "caption") -> str:
+    """What the row of a clip says whose caption or prompt is left out for a fault; '' without one.
 
-
-def why_lost(noticed: str) -> str:
-    """The fault for which a row has no caption or prompt, by what the row says; '' if it has lost none.
-
-    >>> why_lost("read as a still; no caption: it is in an unknown encoding; more")
-    'it is in an unknown encoding'
+    Its detail is the first clause of the fault, which a summary quotes.
     """
-    return found[1] if (found := re.search(r"(?:^|; )no (?:caption|prompt): ([^;]*)", noticed)) else ""
+    return caused_by(fault, Code.LOST_CAPTION, f"no {what}", fault.partition(";")[0]) if fault else ""
 
 
 def decode_caption(data: bytes) -> tuple[str, str]:

@@ -16,6 +16,7 @@ from decimal import Decimal, InvalidOperation
 from typing import TypeVar
 
 from ...errors import VidmemError
+from ..reasons import joined
 
 Number = TypeVar("Number", int, float)
 EMPTY = frozenset({"", "na", "n/a", "#n/a", "nan", "null", "none"})
@@ -26,6 +27,10 @@ LIST = re.compile(rf"\[[\s,]*(?:(?:{QUOTED})[\s,]*)+\]", re.S)
 EXPONENT = re.compile(r"\d(\.\d+)?E\+\d\d", re.I)
 LEFT_OUT = "a spreadsheet left digits out: format the column as a number"
 NO_MARKS = "write it without marks between thousands"
+
+
+class DigitsLeftOut(ValueError):
+    """A cell has a whole number of which a spreadsheet or pandas has kept only the first digits."""
 
 
 def cell_text(value: object, where: str) -> str:
@@ -140,7 +145,7 @@ def whole_number(text: str) -> int:
     except InvalidOperation as error:
         raise ValueError("") from error
     if number.is_finite() and int(number.as_tuple().exponent) > 0:
-        raise ValueError(LEFT_OUT)
+        raise DigitsLeftOut(LEFT_OUT)
     if not number.is_finite() or number != number.to_integral_value():
         raise ValueError("")
     return int(number)
@@ -185,4 +190,4 @@ def first_line(text: str, noticed: str) -> tuple[str, str]:
     ('a cat', 'its caption is the first of 2')
     """
     caption, others = first_caption(text.split("\n"))
-    return caption.strip(), "; ".join(filter(None, (noticed, others)))
+    return caption.strip(), joined(noticed, others)

@@ -15,7 +15,7 @@ from ..._video.images import Look
 from ..._video.size_limits import MAX_FRAME_PIXELS, check_size
 from ...errors import ClipError
 from ..items.guesses import spread
-from ..items.item import UNREAD
+from ..items.item import not_read
 from .value_range import HINT, UNCERTAIN_RANGE, ValueRange, ranges_of, summarize, to_rgb
 
 PROBED = 64
@@ -36,9 +36,9 @@ def read_stack(path: Path, index: str, look: Look) -> np.ndarray:
         raise_if_machine_fault(error)
         raise ClipError("undecodable", f"array: {str(error)[:120]}") from error
     if found.problem:
-        raise ClipError("skipped", f"{UNREAD}: {found.problem}")
+        raise ClipError("skipped", not_read(found.problem))
     if UNCERTAIN_RANGE in found.read_as:  # a list is read without opening its files, so its items cannot carry the mark
-        raise ClipError("skipped", f"{UNREAD}: an array whose range is uncertain: {HINT}")
+        raise ClipError("skipped", not_read(f"an array whose range is uncertain: {HINT}"))
     if image.dtype.kind == "f" and found[:2] in (UNIT, BYTES):
         # Stored audits have hashes of pixels that were rounded at the stack's own precision, and to_rgb has float32.
         return to_rgb(np.round(image * (255 if found[:2] == UNIT else 1)), *BYTES, look)[0][None]

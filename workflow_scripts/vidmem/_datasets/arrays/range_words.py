@@ -5,11 +5,14 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from ..._base.reasons import Code, Reason, caused_by, detail_of
 from ..items.item import Item
 from ..items.places import ARRAY, parse_part
 
-DOUBT = "doubtful range: "
-"""Beginning of the note on an item whose values contradict its range, or leave it open."""
+
+def doubtful_range(why: str) -> Reason:
+    """The note on an item whose values contradict its range, or leave it open."""
+    return caused_by(why, Code.DOUBTFUL_RANGE, "doubtful range", detail=why)
 
 
 def range_of_item(item: Item) -> dict[str, Any]:
@@ -17,7 +20,7 @@ def range_of_item(item: Item) -> dict[str, Any]:
     kind, *values = parse_part(item.place.part)
     if kind != ARRAY or item.problem:
         return {}
-    doubt = item.noticed.partition(DOUBT)[2].partition("; ")[0]
+    doubt = detail_of(item.noticed, Code.DOUBTFUL_RANGE)
     return {"black": values[3], "white": values[4]} | ({"doubt": doubt} if doubt else {})
 
 

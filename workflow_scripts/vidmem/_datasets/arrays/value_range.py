@@ -20,13 +20,14 @@ from ..._base.pixel_range import (
     extent_of_set,
     fits,
 )
+from ..._base.reasons import Code, Reason
 from ..._video.images import FULL, SCALED, SMALL, Look, on_background, scaled
 from ..._video.information import why_empty
 from ..._video.size_limits import strips
 from ...errors import ClipError
-from ..items.item import UNREAD
+from ..items.item import not_read
 from .range_groups import ArrayValues, groups_of, guess_range, joint_extent
-from .range_words import DOUBT
+from .range_words import doubtful_range
 
 Level = float | list[float]
 """The value of black or of white: of all channels, or of each."""
@@ -109,7 +110,7 @@ def _decide(arrays: Sequence[ArrayValues], levels: Any) -> ValueRange:
 
 
 def _doubtful(black: Level, white: Level, why: str) -> ValueRange:
-    return ValueRange(black, white, noticed=DOUBT + why, read_as=(UNCERTAIN_RANGE,))
+    return ValueRange(black, white, noticed=doubtful_range(why), read_as=(UNCERTAIN_RANGE,))
 
 
 def _may_be_centred(extent: Extent) -> bool:
@@ -126,7 +127,7 @@ def _may_be_bright(frames: Sequence[Extent], extent: Extent) -> bool:
 
 def _of_deep_integers(arrays: Sequence[ArrayValues], guess: Span | None, levels: Any) -> ValueRange:
     """Scanners and sensors have no usual range, and one from quantiles would differ between the sides."""
-    as_files = ValueRange(*AS_IMAGE_FILES, noticed=f"levels {SCALED}")
+    as_files = ValueRange(*AS_IMAGE_FILES, noticed=Reason(Code.SCALED, f"levels {SCALED}"))
     if isinstance(levels, list | tuple):
         return as_files._replace(problem=_as_stated(levels, joint_extent(arrays), None).problem)
     if levels == "full":
@@ -173,7 +174,7 @@ def _as_stated(levels: Any, extent: Extent, guess: Span | None) -> ValueRange:
     if is_too_narrow or is_too_wide:
         if guess is None:
             return ValueRange(*UNIT, problem=f"an array whose {conflict}")
-        return ValueRange(*guess, noticed=f"{DOUBT}{conflict}, which were not used")
+        return ValueRange(*guess, noticed=doubtful_range(f"{conflict}, which were not used"))
     fills_guess = guess is not None and spread > 0.8 * (guess[1] - guess[0])
     if (fills_guess and spread < 0.7 * (high - low)) or not (is_window or fits(extent, (low, high))):
         return _doubtful(black, white, f"{conflict}, which were used all the same")
@@ -234,4 +235,4 @@ def _check_is_noise(frame: np.ndarray) -> None:
     stretched, _ = scaled(np.asarray(frame[..., :1]), "auto")
     extent = extent_of_image(frame)
     if extent and not why_empty(stretched[None]):
-        raise ClipError("skipped", f"{UNREAD}: an image of {_values(extent)}, far outside the range of its array")
+        raise ClipError("skipped", not_read(f"an image of {_values(extent)}, far outside the range of its array"))

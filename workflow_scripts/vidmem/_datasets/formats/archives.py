@@ -19,6 +19,7 @@ from pathlib import Path
 from typing import IO, Any, NamedTuple, TypeVar
 
 from ..._base.machine.faults import raise_if_machine_fault
+from ..._base.reasons import Code, Reason, code_of
 from ..._base.unpacking import BLOCK_BYTES, file_blocks, joined, member_blocks
 from ..._video.files import LOADING, check_file, state_of
 from ...errors import ClipError
@@ -27,7 +28,7 @@ from .tars import MAX_MEMBERS, NO_END, TOO_MANY, TarMember, list_tar
 
 LARGEST_MEMBER = 10**9
 """Most bytes of a member, which is decoded from memory."""
-LARGE_MEMBER = f"a member of more than {LARGEST_MEMBER / 1e9:g} GB: unpack its archive"
+LARGE_MEMBER = Reason(Code.LARGE_MEMBER, f"a member of more than {LARGEST_MEMBER / 1e9:g} GB: unpack its archive")
 MAX_DEPTH = 100
 MAX_PART = 1024
 """Most parts of a member's path, and most characters of a part. The cost of a listing grows with their squares."""
@@ -124,7 +125,7 @@ def bytes_of(member: Member, most: int | None = None) -> bytes:
 
 def member_start(member: Member, most: int) -> bytes:
     """The first bytes of a member, even if it is too large for memory. Raises ClipError if they cannot be read."""
-    return bytes_of(member._replace(problem="") if member.problem == LARGE_MEMBER else member, most)
+    return bytes_of(member._replace(problem="") if code_of(member.problem) is Code.LARGE_MEMBER else member, most)
 
 
 def too_large(most_gb: float) -> ClipError:

@@ -10,7 +10,8 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from ..._base.file_faults import NO_FILE, file_fault
+from ..._base.file_faults import file_fault
+from ..._base.reasons import Code, code_of
 from ..._video.files import check_file
 from ...errors import ClipError, VidmemError
 from ..items.item import Item, make_item
@@ -36,7 +37,7 @@ def list_cifar10(source: dict) -> Iterator[Item]:
     faults = [file_fault(folder / name) for name in CIFAR_BATCHES]
     if all(faults):
         pickled = os.path.isfile(folder / "data_batch_1")
-        other = next((fault.reason for fault in faults if fault and fault.reason != NO_FILE), "none")
+        other = next((fault.reason for fault in faults if fault and code_of(fault.reason) is not Code.NO_FILE), "none")
         got = "the version for Python, whose batches are pickles" if pickled else other
         hint = "read the version for Python with kind: folder, and the Parquet files of the hub with kind: parquet"
         raise VidmemError("cifar-10-batches-bin with data_batch_1.bin ...", got, str(folder), hint)
@@ -56,7 +57,7 @@ def _class_names(path: Path) -> list[str]:
 
 def _batch_items(source: dict, path: Path, split: str, classes: list[str]) -> Iterator[Item]:
     if fault := file_fault(path):
-        why = "no such batch" if fault.reason == NO_FILE else fault.reason
+        why = "no such batch" if code_of(fault.reason) is Code.NO_FILE else fault.reason
         yield make_item(source, path.name, str(path), split=split, problem=f"{why}: its images are not counted",
                         status=fault.status)  # fmt: skip
         return

@@ -19,6 +19,7 @@ from typing import BinaryIO, NamedTuple
 
 from ..._base.file_faults import cause_of
 from ..._base.machine.faults import raise_if_machine_fault
+from ..._base.reasons import Code, Reason, code_of
 from ..._video.files import LOADING, check_file, check_readable, state_of
 from ...errors import ClipError
 from .embedded import embeds_images, shows_images
@@ -45,7 +46,9 @@ TENSOR_STRINGS = 8
 
 DAMAGED = "the rest of a damaged event file: copy it again"
 CUT_OFF = "the last record of an event file that is cut off, or still being written"
-UNKNOWN = "a record of an event file that is damaged, or no image summary: save its images as files"
+UNKNOWN = Reason(
+    Code.UNKNOWN_SUMMARY, "a record of an event file that is damaged, or no image summary: save its images as files"
+)
 
 
 class LoggedImage(NamedTuple):
@@ -132,7 +135,7 @@ def _bytes_before(file: BinaryIO, position: int) -> bytes:
 def _read_on(file: BinaryIO, size: int, earlier: Logged) -> Logged:
     """Add the records from a file's position on. The position is then behind the last whole one."""
     images = list(earlier.images)
-    has_unknown = earlier.problem == UNKNOWN
+    has_unknown = code_of(earlier.problem) is Code.UNKNOWN_SUMMARY
     end = file.tell()
     while (length := _stated_length(file.read(HEADER_BYTES))) is not None:
         start = end + HEADER_BYTES

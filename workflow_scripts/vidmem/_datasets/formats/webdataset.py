@@ -21,6 +21,7 @@ from ..._base.lists.caption_text import LONGEST, checked_text, decode_caption, d
 from ..._base.lists.list_cells import first_line
 from ..._base.lists.list_files import cell_text, open_list
 from ..._base.machine.faults import raise_if_machine_fault
+from ..._base.reasons import joined
 from ..._video.files import check_file
 from ...errors import ClipError, VidmemError
 from ..items.item import (
@@ -28,12 +29,14 @@ from ..items.item import (
     HASHES,
     IMAGE_SUFFIXES,
     JOINED_TARS,
-    UNREAD,
     UNREAD_ARCHIVES,
     VIDEO_SUFFIXES,
     Item,
+    is_unread,
     make_item,
+    not_read,
     readable,
+    without_heading,
 )
 from .published_layouts import download_hashes, download_problem, list_parts
 from .tars import MAX_MEMBERS, TOO_MANY, ZEROS, TarMember, list_tar
@@ -95,7 +98,7 @@ def list_webdataset(source: dict) -> Iterator[Item]:
         beside = _hashes_beside(listed)
         lost: list[Item] = []
         if os.path.lexists(listed):
-            lost += _not_inside(source, path, {_name_of(key) for key, _ in samples}, damage.removeprefix(f"{UNREAD}: "))
+            lost += _not_inside(source, path, {_name_of(key) for key, _ in samples}, without_heading(damage))
         positions = {item.name: position for position, item in enumerate(lost)}
         with open(path, "rb") as file:
             for key, sample in samples:
@@ -106,7 +109,7 @@ def list_webdataset(source: dict) -> Iterator[Item]:
                 else:
                     lost[position] = replace(lost[position], read_as=(FAILED_DOWNLOADS,))
         yield from lost
-        if damage.startswith(UNREAD) or (damage and not os.path.lexists(listed)):
+        if is_unread(damage) or (damage and not os.path.lexists(listed)):
             marks = (UNREAD_ARCHIVES,)
             yield make_item(source, f"{path.name}/rest", str(path), problem=damage, status="undecodable", read_as=marks)
         elif not samples and not os.path.lexists(listed):
@@ -145,7 +148,7 @@ def _samples(path: Path) -> tuple[list[tuple[str, Sample]], str]:
     for member in members:
         _sort_in(member, samples, latest)
     many = f"more than {MAX_MEMBERS:,} members: split the tar"
-    told = {"": "", ZEROS: f"{UNREAD}: {_DAMAGED}: {ZEROS}", TOO_MANY: f"{UNREAD}: the rest of {many}"}
+    told = {"": "", ZEROS: not_read(f"{_DAMAGED}: {ZEROS}"), TOO_MANY: not_read(f"the rest of {many}")}
     damage = told.get(cause, f"{_DAMAGED}: {cause}")
     size = path.stat().st_size
     return _share_captions([(key, sample) for key, sample in samples if not _is_cut(sample, size)]), damage
@@ -188,7 +191,7 @@ def _sample_item(source: dict, path: Path, file: BinaryIO, key: str, sample: Sam
     endings = sorted(footage, key=lambda ending: (ending not in FOOTAGE, _suffix(ending) in IMAGE_SUFFIXES))
     if len(endings) > 1:
         others = f"{len(endings) - 1} further pictures or videos of its sample are not read"
-        noticed = "; ".join(filter(None, (noticed, others)))
+        noticed = joined(noticed, others)
     about: dict[str, Any] = {"caption": caption, "url": url, "noticed": noticed}
     about["read_as"] = (JOINED_TARS,) * any(isinstance(member, _JoinedMember) for member in sample.values())
     if not endings:
@@ -224,7 +227,7 @@ def _described(file: BinaryIO, sample: Sample) -> tuple[str, str, Expected, str]
     url = found.get("url")
     noted = {name: str(found[name] or "") for name in DOWNLOAD_COLUMNS if isinstance(found.get(name), (str, int, float))}
     hashes = tuple((what, _storable(value)) for what, value in download_hashes(noted))
-    return caption, _storable(url if isinstance(url, str) else ""), hashes, "; ".join(filter(None, (noticed, damage)))
+    return caption, _storable(url if isinstance(url, str) else ""), hashes, joined(noticed, damage)
 
 
 def _object_in(content: bytes) -> tuple[dict, str]:

@@ -12,6 +12,7 @@ from typing import Any, TypeVar
 
 from ..._base.code_digest import digest_packages
 from ..._base.identity import hash_text
+from ..._base.reasons import restored, storable
 from ..._video.files import state_of
 from .item import is_event_file
 
@@ -54,6 +55,7 @@ class Guesses:
     def of(self, question: str, files: Iterable[Path | str], guess: Callable[[], Any]) -> Any:
         """What `guess` returns, as JSON holds it. It is not called again while the question and the files are the same.
 
+        Reasons in it keep their codes.
         An event file may grow meanwhile. A question about an image in it must name the part, which has the image's checksum.
         """
         try:
@@ -67,11 +69,11 @@ class Guesses:
         if self._name not in _KNOWN:
             _KNOWN[self._name] = {}
             with suppress(OSError, ValueError, TypeError):
-                _KNOWN[self._name] |= json.loads(self._file.read_text(encoding="utf-8"))
+                _KNOWN[self._name] |= json.loads(self._file.read_text(encoding="utf-8"), object_hook=restored)
         known = _KNOWN[self._name]
         if key not in known:
             began = time.monotonic()
-            known[key] = json.loads(json.dumps(guess()))
+            known[key] = json.loads(json.dumps(storable(guess())), object_hook=restored)
             self._spent += time.monotonic() - began
         self._asked[key] = known[key]
         return known[key]
@@ -81,5 +83,5 @@ class Guesses:
             with suppress(OSError):
                 self._file.parent.mkdir(parents=True, exist_ok=True)
                 written = self._file.with_suffix(f".{os.getpid()}")
-                written.write_text(json.dumps(self._asked), encoding="utf-8")
+                written.write_text(json.dumps(storable(self._asked)), encoding="utf-8")
                 written.replace(self._file)

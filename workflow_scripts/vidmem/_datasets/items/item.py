@@ -16,6 +16,7 @@ from typing import Any, NamedTuple
 from ..._base.file_faults import file_fault
 from ..._base.identity import hash_text, shard_of, slug, video_of
 from ..._base.lists.caption_text import checked_text, no_caption
+from ..._base.reasons import Code, Reason, caused_by, code_of, detail_of, joined
 from .places import EVENT, MEMBER, Episode, Row, files_of, parse_part
 
 USUAL_IMAGES = frozenset({".png", ".jpg", ".jpeg", ".bmp", ".webp", ".tif", ".tiff"})
@@ -118,7 +119,7 @@ class Item:
         copies: how often the item was seen in training (a sampling weight).
         start_s: where the clip begins in the video, seconds.
         crop: (x, y, width, height) as fractions of the frame, or None.
-        problem: why the item must not be read; '' if it may be.
+        problem: why the item must not be read; '' if it may be. Decisions read its code, if it is a Reason.
         packaged: whether the footage lies in an installed package, whose version already pins it.
         others: further places where the file may lie. The first file that matches the list counts.
         url: address in the list; hostile text, never opened.
@@ -227,7 +228,7 @@ def make_item(
     fields.setdefault("copies", 1)
     caption, fault = checked_text(fields.get("caption", ""))
     if fault:
-        fields["noticed"] = "; ".join(filter(None, (fields.get("noticed"), no_caption(fault))))
+        fields["noticed"] = joined(fields.get("noticed"), no_caption(fault))
     fields["caption"] = caption
     if split == "heldout":
         fields["copies"] = 0
@@ -294,7 +295,24 @@ def file_state(item: Item) -> str:
 
 
 UNREAD = "not read, and it may hold images or videos"
-"""How the problem of a file begins that counts against coverage."""
+"""The heading of a problem with the code UNREAD."""
+
+
+def not_read(why: str) -> Reason:
+    """The problem of a file that counts against coverage."""
+    return caused_by(why, Code.UNREAD, UNREAD, detail=why)
+
+
+def is_unread(problem: str) -> bool:
+    """Whether a problem is one of not_read."""
+    return code_of(problem) is Code.UNREAD
+
+
+def without_heading(problem: str) -> str:
+    """What a problem of not_read says after its heading. Any other problem comes back as it is."""
+    return detail_of(problem, Code.UNREAD) or problem
+
+
 JOINED_TARS = "joined_tars"
 """Mark of the items behind the first end mark of a tar, in Item.read_as."""
 UNREAD_ARCHIVES = "unread_archives"

@@ -1,6 +1,6 @@
 """The roles of entries, and the reasons for which an entry gets one. Standard library only.
 
-A stored item keeps its reason as the start of its problem, or as a mark. Those texts enter the digest of a shard.
+A stored item keeps its reason as its problem, or as a mark. The text of a problem enters the digest of a shard.
 """
 
 from __future__ import annotations
@@ -9,24 +9,25 @@ from collections.abc import Collection
 from enum import StrEnum
 from typing import NamedTuple
 
-from .item import UNREAD
+from ..._base.reasons import Code, Reason, code_of, has_code
+from .item import without_heading
 
-NO_FOOTAGE = "not one of"
-FORKED = "macOS keeps attributes of a file in it"
-HIDDEN = "a hidden file"
-MASK = "the mask of another file"
-LEFTOVER = "a frame that LeRobot left behind when it saved its episode"
-PREVIEW = "the preview of"
-STORED_TWICE = "stored twice"
-SECOND_FORM = "a second form of"
-SAVED_INPUT = "an input that a trainer saved beside its samples"
-GIVEN = "the input of a sample"
-OTHER_SIDE = "an array of another side"
-REAL_BESIDE_SAMPLES = f"{OTHER_SIDE}: real images beside samples"
-SAMPLES_BESIDE_REAL = f"{OTHER_SIDE}: samples beside real images"
-TRAINING_BESIDE_TEST = f"{OTHER_SIDE}: training data beside test data"
-"""How the problems of entries begin that are no items of their set."""
-REPEATS = "repeats"
+NO_FOOTAGE = Reason(Code.NO_FOOTAGE, "not one of")
+FORKED = Reason(Code.FILE_ATTRIBUTES, "macOS keeps attributes of a file in it")
+HIDDEN = Reason(Code.HIDDEN, "a hidden file")
+MASK = Reason(Code.MASK, "the mask of another file")
+LEFTOVER = Reason(Code.LEFTOVER, "a frame that LeRobot left behind when it saved its episode")
+PREVIEW = Reason(Code.PREVIEW, "the preview of")
+STORED_TWICE = Reason(Code.STORED_TWICE, "stored twice")
+SECOND_FORM = Reason(Code.SECOND_FORM, "a second form of")
+SAVED_INPUT = Reason(Code.SAVED_INPUT, "an input that a trainer saved beside its samples")
+GIVEN = Reason(Code.GIVEN, "the input of a sample")
+_OTHER_SIDE = "an array of another side"
+REAL_BESIDE_SAMPLES = Reason(Code.REAL_BESIDE_SAMPLES, f"{_OTHER_SIDE}: real images beside samples")
+SAMPLES_BESIDE_REAL = Reason(Code.SAMPLES_BESIDE_REAL, f"{_OTHER_SIDE}: samples beside real images")
+TRAINING_BESIDE_TEST = Reason(Code.TRAINING_BESIDE_TEST, f"{_OTHER_SIDE}: training data beside test data")
+"""The problems of entries that are no items of their set, or how these problems begin."""
+REPEATS = Reason(Code.REPEATED_ROW, "repeats")
 """How the problem of an item begins that is listed twice."""
 REGULARIZATION = "a regularization image"
 """Why a training image is set aside: a trainer shows it to preserve a class, and not to learn it."""
@@ -57,8 +58,8 @@ class Role(StrEnum):
     NOT_READ = "NOT READ"
 
 
-class Reason(NamedTuple):
-    """Why entries have a role.
+class Explanation(NamedTuple):
+    """Why entries have a role, as the outputs say it of all such entries together.
 
     Attributes:
         option: the option that changes the role; '' if none does.
@@ -71,42 +72,54 @@ class Reason(NamedTuple):
     is_named: bool = False
 
 
+def _left_out(role: Role, code: Code, words: str, option: str = "--include", is_named: bool = True) -> Explanation:
+    return Explanation(role, Reason(code, words), option, is_named)
+
+
 BY_PROBLEM = {
-    REAL_BESIDE_SAMPLES: Reason(Role.REAL, "named as real data", is_named=True),
-    SAVED_INPUT: Reason(Role.REAL, "saved by a trainer as its input", is_named=True),
-    GIVEN: Reason(Role.GIVEN, "the input of a sample", is_named=True),
-    PREVIEW: Reason(Role.SECOND_FORM, "a frame of the video of the same name"),
-    STORED_TWICE: Reason(Role.SECOND_FORM, "the same pixels as other items"),
-    SECOND_FORM: Reason(Role.SECOND_FORM, "another sample again: in a grid, rescaled, interpolated or in part", is_named=True),
-    LEFTOVER: Reason(Role.SECOND_FORM, "left behind by LeRobot when it saved an episode"),
-    SAMPLES_BESIDE_REAL: Reason(Role.OTHER_DATA, "named as samples", is_named=True),
-    TRAINING_BESIDE_TEST: Reason(Role.OTHER_DATA, "named as training data", is_named=True),
-    HIDDEN: Reason(Role.OTHER_DATA, "hidden", is_named=True),
-    MASK: Reason(Role.OTHER_DATA, "named as a mask, and with few colours", is_named=True),
-    **dict.fromkeys((NO_FOOTAGE, FORKED), Reason(Role.OTHER_DATA, "no images or videos", "")),
+    REAL_BESIDE_SAMPLES: _left_out(Role.REAL, Code.REAL_BESIDE_SAMPLES, "named as real data"),
+    SAVED_INPUT: _left_out(Role.REAL, Code.SAVED_INPUT, "saved by a trainer as its input"),
+    GIVEN: _left_out(Role.GIVEN, Code.GIVEN, "the input of a sample"),
+    PREVIEW: _left_out(Role.SECOND_FORM, Code.PREVIEW, "a frame of the video of the same name", is_named=False),
+    STORED_TWICE: _left_out(Role.SECOND_FORM, Code.STORED_TWICE, "the same pixels as other items", is_named=False),
+    SECOND_FORM: _left_out(
+        Role.SECOND_FORM, Code.SECOND_FORM, "another sample again: in a grid, rescaled, interpolated or in part"
+    ),
+    LEFTOVER: _left_out(Role.SECOND_FORM, Code.LEFTOVER, "left behind by LeRobot when it saved an episode", is_named=False),
+    SAMPLES_BESIDE_REAL: _left_out(Role.OTHER_DATA, Code.SAMPLES_BESIDE_REAL, "named as samples"),
+    TRAINING_BESIDE_TEST: _left_out(Role.OTHER_DATA, Code.TRAINING_BESIDE_TEST, "named as training data"),
+    HIDDEN: _left_out(Role.OTHER_DATA, Code.HIDDEN, "hidden"),
+    MASK: _left_out(Role.OTHER_DATA, Code.MASK, "named as a mask, and with few colours"),
+    **dict.fromkeys(
+        (NO_FOOTAGE, FORKED), _left_out(Role.OTHER_DATA, Code.NO_FOOTAGE, "no images or videos", "", is_named=False)
+    ),
 }
-SIDE_FILES = tuple(BY_PROBLEM)
-"""These entries count neither as items nor against coverage."""
+_BY_CODE = {problem.codes[0]: explanation for problem, explanation in BY_PROBLEM.items()}
+SIDE_FILES = tuple(_BY_CODE)
+"""The codes of entries that count neither as items nor against coverage."""
+OTHER_SIDE = Code.REAL_BESIDE_SAMPLES, Code.SAMPLES_BESIDE_REAL, Code.TRAINING_BESIDE_TEST
+"""The codes of entries whose names give them to another side of the audit."""
 BY_MARK = {
-    **dict.fromkeys((TEST_ARRAYS, TEST_TABLES), Reason(Role.HELD_OUT, "named as test data, beside training data")),
-    HIDDEN_ARRAYS: BY_PROBLEM[HIDDEN],
-    LATENT_SHAPES: Reason(Role.OTHER_DATA, "latents, by their shape", is_named=True),
-    NAMED_MAPS: Reason(Role.OTHER_DATA, "named as masks, depth or other maps", is_named=True),
-    ASSUMED_PREVIEWS: Reason(Role.SECOND_FORM, "taken for previews, as all opened images beside videos are", is_named=True),
+    **dict.fromkeys((TEST_ARRAYS, TEST_TABLES), Explanation(Role.HELD_OUT, "named as test data, beside training data")),
+    HIDDEN_ARRAYS: _BY_CODE[Code.HIDDEN],
+    LATENT_SHAPES: _left_out(Role.OTHER_DATA, Code.LATENTS, "latents, by their shape"),
+    NAMED_MAPS: _left_out(Role.OTHER_DATA, Code.MAPS, "named as masks, depth or other maps"),
+    ASSUMED_PREVIEWS: _left_out(
+        Role.SECOND_FORM, Code.ASSUMED_PREVIEW, "taken for previews, as all opened images beside videos are"
+    ),
 }
 
 
-def reason_of(problem: str, marks: Collection[str], usual: Role = Role.TRAINING) -> Reason:
-    """The reason of a listed item, by its problem and its marks. `usual` is the role of what the set has."""
-    if problem and not problem.startswith(SIDE_FILES):
-        why = problem.removeprefix(f"{UNREAD}: ")
-        return Reason(Role.NOT_READ, why, "--axes or --exclude" if why.startswith("an array of shape") else "--exclude")
+def explanation_of(problem: str, marks: Collection[str], usual: Role = Role.TRAINING) -> Explanation:
+    """The role of a listed item and why it has it, by its problem and its marks. `usual` is the role of what the set has."""
+    code = code_of(problem)
+    if code and code not in SIDE_FILES:
+        option = "--axes or --exclude" if has_code(problem, Code.ARRAY_SHAPE) else "--exclude"
+        return Explanation(Role.NOT_READ, without_heading(problem), option)
     for mark in marks:
         if mark in BY_MARK:
             return BY_MARK[mark]
-    if not problem:
-        return Reason(usual, "images and videos", "--exclude")
-    return next(reason for start, reason in BY_PROBLEM.items() if problem.startswith(start))
+    return _BY_CODE[code] if code else Explanation(usual, "images and videos", "--exclude")
 
 
 class Assigned(NamedTuple):

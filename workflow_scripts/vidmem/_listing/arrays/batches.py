@@ -6,6 +6,7 @@ from collections.abc import Callable, Mapping
 from contextlib import suppress
 from typing import Any, NamedTuple
 
+from ..._base.reasons import Code, Reason
 from ..._datasets.arrays.containers.opening import open_container
 from ..._datasets.arrays.containers.stored import Container, StoredArray
 from ..._datasets.arrays.layout import (
@@ -105,7 +106,7 @@ def batches_in(container: Container, setting: Setting, source: Mapping[str, Any]
             continue
         axes = source["axes"] if len(source.get("axes", "")) == len(stored.shape) and stored.dtype.kind in "buif" else ""
         layout = stated_layout(stored.shape, axes) if axes else find_layout(stored, source["sequences"])
-        described = f"an array of shape {stored.shape} and type {stored.dtype.name}"
+        typed = f" and type {stored.dtype.name}"
         if is_other_data(key, stored, layout, setting):
             if not rests_on_name(key, stored, layout, setting):
                 continue
@@ -114,7 +115,8 @@ def batches_in(container: Container, setting: Setting, source: Mapping[str, Any]
                 if setting.of_samples or not is_mask:
                     found.marks[key] = NAMED_MAPS
                 if setting.of_samples and not is_mask:
-                    found.unread[key] = f"{described} that shows images, but is named as other data: use --include or --exclude"
+                    remedy = "use --include or --exclude"
+                    found.unread[key] = _of_shape(stored, f"{typed} that shows images, but is named as other data: {remedy}")
                 continue
         elif not (layout and (axes or "levels" in source)) and has_latent_shape(stored, layout, setting):
             found.marks[key] = LATENT_SHAPES
@@ -122,10 +124,10 @@ def batches_in(container: Container, setting: Setting, source: Mapping[str, Any]
         if layout:
             found.batches.append(_batch(key, stored, layout, setting, bool(axes)))
         elif axes:
-            found.unread[key] = f"{described}, which does not fit the stated axes {axes}"
+            found.unread[key] = _of_shape(stored, f"{typed}, which does not fit the stated axes {axes}")
         else:
             form = f"items x height x width x channels, with 1 or 3 channels and at least {SIDE} pixels a side"
-            found.unread[key] = f"{described}: save it as {form}"
+            found.unread[key] = _of_shape(stored, f"{typed}: save it as {form}")
     for batch in found.batches[:1]:
         _prompts(container, batch.items)  # so that a fault of theirs is one of the file
     return found
@@ -148,11 +150,16 @@ def _batch(key: str, stored: StoredArray, layout: Layout, setting: Setting, is_s
     return batch._replace(shows=shows, doubt=_doubt(stored, layout), time_doubt=_time_doubt(stored, layout))
 
 
+def _of_shape(stored: StoredArray, rest: str) -> Reason:
+    """A reason that names the shape of an array, and goes on with `rest`."""
+    return Reason(Code.ARRAY_SHAPE, f"an array of shape {stored.shape}{rest}")
+
+
 def _time_doubt(stored: StoredArray, layout: Layout) -> str:
     if what_first_axis_shows(stored.read(), layout) != Shows.PERHAPS_FRAMES:
         return ""
     choice = f"--axes {with_time_first(layout).axes} reads it so, and --axes {layout.axes} as now"
-    return f"an array of shape {stored.shape}, whose first axis may be time: {choice}"
+    return _of_shape(stored, f", whose first axis may be time: {choice}")
 
 
 def _doubt(stored: StoredArray, layout: Layout) -> str:
@@ -164,7 +171,7 @@ def _doubt(stored: StoredArray, layout: Layout) -> str:
         is_doubtful = layout.axes[0] == "C" and stored.shape[0] == 3 and not has_colours(array, layout)
     if not (is_doubtful and shows_pictures(array, layout)):
         return ""
-    return f"an array of shape {stored.shape} and type {stored.dtype.name}, whose channels may be grey items: {AXES_HINT}"
+    return _of_shape(stored, f" and type {stored.dtype.name}, whose channels may be grey items: {AXES_HINT}")
 
 
 def prompts_in(place: Place, count: int) -> list[str]:

@@ -14,8 +14,9 @@ from typing import Any
 
 from ..._base.lists.caption_text import decode_text
 from ..._base.lists.list_columns import find_columns
+from ..._base.reasons import Code, code_of
 from ..._datasets.items.item import Item, Place, has_own_files, readable
-from ..._datasets.items.roles import NO_PREVIEWS, PREVIEW
+from ..._datasets.items.roles import NO_PREVIEWS
 from ..._datasets.items.segments import WRONG_TIMES
 from ..folders.caption_lists import CAPTIONS, FILES, PATH_LISTS, PROMPT_LISTS
 from ..folders.captions import LISTS
@@ -89,7 +90,7 @@ class Examples:
         self.uncompared = {name for name in unlisted if is_footage(name) and name not in files.footage}
         self.owners: dict[str, set[str]] = {}
         self.lists: dict[str, FileList] = {}
-        self._previews = {item.name for item in items if item.problem.startswith(PREVIEW)}
+        self._previews = {item.name for item in items if code_of(item.problem) is Code.PREVIEW}
         self._together = {clip_id: [clip_id] for clip_id in files.items}
         self._columns: dict[str, str] = {}
         self._listed_labels: dict[str, str] = {}

@@ -15,10 +15,11 @@ from ..._base.folder_walk import entries_of
 from ..._base.identity import hash_text
 from ..._base.machine.faults import suppress_file_faults
 from ..._base.machine.system import relative
+from ..._base.reasons import Code, code_of
 from ..._datasets.formats.archives import open_archive, read_member
 from ..._datasets.items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, Place
 from ..._datasets.items.places import ARRAY, FRAMES, MEMBER, PAGE, Runs, files_of, frames_from, parse_part, part_text, runs_of
-from ..._datasets.items.roles import OTHER_SIDE, SIDE_FILES, STORED_TWICE
+from ..._datasets.items.roles import OTHER_SIDE, SIDE_FILES
 from ..._video.files import check_readable
 from ...errors import ClipError
 from ..folders.caption_lists import PATH_LISTS, PROMPT_LISTS
@@ -72,7 +73,7 @@ class SetFiles:
         self.subject = "" if path.is_dir() else path.name
         self.is_list = source["kind"] == "list"
         self.listed = items
-        self.items = {item.clip_id: item for item in items if not item.problem.startswith(SIDE_FILES)}
+        self.items = {item.clip_id: item for item in items if code_of(item.problem) not in SIDE_FILES}
         self.places: dict[str, Place] = {}
         self.footage = defaultdict[str, list[str]](list)
         self.names: dict[str, list[str]] = {}
@@ -93,9 +94,9 @@ class SetFiles:
         for name in self.archives:
             self.places.pop(name, None)
         self.excluded = set(filter(matcher(source.get("exclude", ())), self.places))
-        other_side = {self._names_of(item)[0] for item in items if item.problem.startswith(OTHER_SIDE)}
+        other_side = {self._names_of(item)[0] for item in items if code_of(item.problem) in OTHER_SIDE}
         self.excluded |= other_side - self.footage.keys()
-        self.stored_twice = {self._names_of(item)[0] for item in items if item.problem.startswith(STORED_TWICE)}
+        self.stored_twice = {self._names_of(item)[0] for item in items if code_of(item.problem) is Code.STORED_TWICE}
         runs = (name for name in self.places if posixpath.basename(name) in OWN_SETTINGS)
         results = tuple(f"{name.rsplit('/', 2)[0]}/" for name in runs if name.split("/")[-3:-2] == ["results"])
         self.own_results = {name for name in self.places if name.startswith(results) and name not in self.footage}

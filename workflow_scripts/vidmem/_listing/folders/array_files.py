@@ -12,10 +12,11 @@ from pathlib import Path
 from statistics import mode
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from ..._base.reasons import joined, reworded
 from ..._datasets.arrays.containers.signatures import may_be_container
 from ..._datasets.arrays.set_axes import SET_AXES, TIME_FIRST, UNCERTAIN_AXES, Shows, are_videos
 from ..._datasets.items.guesses import Guesses, spread
-from ..._datasets.items.item import IMAGE_SUFFIXES, UNREAD, UNREAD_ARRAYS, Item, Place
+from ..._datasets.items.item import IMAGE_SUFFIXES, UNREAD_ARRAYS, Item, Place, not_read
 from ..._datasets.items.places import ARRAY, parse_part, part_text
 from ..._datasets.items.roles import NO_FOOTAGE, Assigned
 from ...errors import ClipError
@@ -37,6 +38,7 @@ ARRAY_FORMATS = "array_formats"
 """Mark in Item.read_as of an array that 0.5.0 may have ignored, or read in another layout."""
 PROBED = 50
 """If so many of the largest, the smallest and evenly spread files of a cache have no images, the others are not opened."""
+NO_IMAGES = reworded(NO_FOOTAGE, f"{NO_FOOTAGE} its arrays of images")
 IN_CACHE = "images in a cache, which may be real ones: name the file in include or in exclude"
 
 
@@ -271,14 +273,14 @@ class ArrayFiles:
         if "fault" in survey:
             status, reason = survey["fault"]
             mark = "" if (was_opened or was_named(path)) and not self._namesake(path) else UNREAD_ARRAYS
-            yield make(name, file, Caption(), "unread_files", mark, problem=f"{UNREAD}: {reason}", status=status)
+            yield make(name, file, Caption(), "unread_files", mark, problem=not_read(reason), status=status)
             return
         unread = {key: why for key, why in survey["unread"].items() if not self._is_excluded(path, key)}
         splits = {self._source["split"]} if unread else set()
         marks = {survey["marks"].get(key, "") for key in unread}
         for key, mark in survey["marks"].items():
             if key not in unread and not self._is_excluded(path, key):
-                yield make(f"{name}/{key}", file, Caption(), mark, problem=f"{NO_FOOTAGE} its arrays of images")
+                yield make(f"{name}/{key}", file, Caption(), mark, problem=NO_IMAGES)
         for one in self.listed.get(path, ()):
             if one.role.problem:
                 yield make(one.name, file, Caption(), *one.role.marks, problem=one.role.problem)
@@ -289,13 +291,15 @@ class ArrayFiles:
             else:
                 yield from self._of_batch(one, caption, make, was_opened and one.batch.is_usual)
                 if one.batch.time_doubt and self._source["sequences"] != "never":
-                    about = {"problem": f"{UNREAD}: {one.batch.time_doubt}", "split": one.role.split}
+                    about = {"problem": not_read(one.batch.time_doubt), "split": one.role.split}
                     yield make(f"{one.name} (as videos)", file, Caption(), "unread_files", UNREAD_ARRAYS, TIME_FIRST, **about)
         if unread:
             key, why = next(iter(unread.items()))
             if any(one.batch.key not in unread for one in self.listed.get(path, ())):
                 name = f"{name}/{key}"
-            problem = f"{UNREAD}: {why}" + f" (one of {len(unread):,} unread arrays in this file)" * (len(unread) > 1)
+            if len(unread) > 1:
+                why = reworded(why, f"{why} (one of {len(unread):,} unread arrays in this file)")
+            problem = not_read(why)
             split = splits.pop() if len(splits) == 1 else ""
             yield make(name, file, Caption(), "unread_files", UNREAD_ARRAYS, *sorted(marks), problem=problem, split=split)
 
@@ -311,7 +315,7 @@ class ArrayFiles:
         if batch.layout and batch.layout[0][0] == "T" and not batch.is_stated:
             marks.append(TIME_FIRST)
         rate = rate_of(self._source, batch.items if how else batch.frames, 1, how or SMOOTH) if how or batch.frames > 1 else 0
-        caption = caption._replace(noticed="; ".join(filter(None, (caption.noticed, "" if rate else one.values.noticed))))
+        caption = caption._replace(noticed=joined(caption.noticed, "" if rate else one.values.noticed))
         prompts = prompts_in(one.file, batch.items) if self._source["captions"] == "sidecar" and not how else []
         for number in [-1] if how else range(batch.items):
             own = caption._replace(text=prompts[number]) if prompts else caption

@@ -16,6 +16,7 @@ from ..._base.folder_walk import Entry
 from ..._base.lists.caption_text import LONGEST, decode_caption, no_caption
 from ..._base.lists.list_cells import first_caption, first_line
 from ..._base.lists.list_columns import find_columns
+from ..._base.reasons import reworded
 from ..._datasets.items.guesses import spread
 from ..._video.files import POINTER, POINTER_START, File
 from ..._video.headers import embedded_prompt
@@ -160,7 +161,7 @@ class FolderCaptions:
         except ClipError as error:
             return Caption("", no_caption(error.reason), read_as)
         if data.startswith(POINTER_START):
-            return Caption("", no_caption(f"its text is {POINTER}"), "caption_files")
+            return Caption("", no_caption(reworded(POINTER, f"its text is {POINTER}")), "caption_files")
         text, noticed = decode_caption(data)
         if self._whole and "\n" in text:
             return Caption(text, noticed, "caption_lines")

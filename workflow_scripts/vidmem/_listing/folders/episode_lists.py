@@ -13,6 +13,7 @@ from typing import Any, NamedTuple
 
 from ..._base.folder_walk import walk_folder
 from ..._base.machine.system import as_typed, relative
+from ..._base.reasons import Code, code_of
 from ..._datasets.items.item import Item, readable
 from ..._datasets.items.places import Episode
 from ..._datasets.items.roles import LEFTOVER
@@ -62,7 +63,7 @@ def episode_files(placed: Placed, every: Sequence[Item]) -> dict[Path, EpisodeFi
     side_of = _sides_of(placed)
     others = {Path(item.place.file) for item in every if not item.episode and not item.problem}
     listed = {Path(item.place.file) for item in every}
-    leftovers = {Path(item.place.file) for item in every if item.problem == LEFTOVER}
+    leftovers = {Path(item.place.file) for item in every if code_of(item.problem) is Code.LEFTOVER}
     found = {}
     for root in sorted({item.episode.root for item in every if item.episode}):  # an inner data set comes later, and wins
         dataset = Dataset(Path(root))

@@ -17,11 +17,11 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ..._base.folder_walk import ATTRIBUTES, Entry
+from ..._base.reasons import Code, code_of, has_code, joined, reworded
 from ..._datasets.items.guesses import Guesses, spread
 from ..._datasets.items.item import (
     IMAGE_SUFFIXES,
     JOINED_TARS,
-    UNREAD,
     UNREAD_ARCHIVES,
     UNREAD_ARRAYS,
     USUAL_IMAGES,
@@ -29,11 +29,13 @@ from ..._datasets.items.item import (
     VIDEO_SUFFIXES,
     Item,
     Place,
+    is_unread,
     make_item,
+    not_read,
     readable,
 )
 from ..._datasets.items.places import FRAMES, numbered, parse_part, part_text
-from ..._datasets.items.roles import FORKED, HIDDEN, HIDDEN_ARRAYS, LATENT_SHAPES, MASK, NO_FOOTAGE, Assigned
+from ..._datasets.items.roles import FORKED, HIDDEN_ARRAYS, LATENT_SHAPES, NO_FOOTAGE, Assigned
 from ..._video.headers import is_animated
 from ...errors import ClipError
 from ..trainers.other_trainers import OTHER_TRAINER
@@ -168,7 +170,7 @@ class Folder:
         yield from counted_once([*self._stored_items()], self.source, self.tree, self._roles, self._arrays.read_batches())
 
     def _stored_items(self) -> Iterator[Item]:
-        joined = {path for frames in self.videos.values() for path in frames.paths}
+        in_sequences = {path for frames in self.videos.values() for path in frames.paths}
         alone = Counter(path.parent for path in self.videos)
         made = {first: self._of_frames(frames, alone[first.parent] == 1) for first, frames in self.videos.items()}
         captions = {path: self.captions.of_array(path) for path in self._arrays.listed}
@@ -183,12 +185,12 @@ class Folder:
                 yield from self._logged.items(entry.path, self._roles.of)
             elif entry.path in self._tables.paths:
                 yield from self._tables.items(entry.path, self._roles.of)
-            elif entry.path in self._episodes.items and self._roles.of(self.tree.name(entry.path)).problem != MASK:
+            elif entry.path in self._episodes.items and not self._is_mask(entry.path):
                 yield from self._of_episodes(entry)
-            elif entry.path not in joined and entry.path not in self.captions.files:
+            elif entry.path not in in_sequences and entry.path not in self.captions.files:
                 item = self._of_file(entry)
                 if not item.problem and (fault := self._episodes.faults.get(entry.path)):
-                    noticed = "; ".join(filter(None, (item.noticed, fault)))
+                    noticed = joined(item.noticed, fault)
                     item = replace(item, noticed=noticed, read_as=(*item.read_as, UNKNOWN_EPISODES))
                 if not item.problem and self._segments.lists_of(entry.path) and not self.tree.included(item.name):
                     yield from self._segments.items(item, self.captions.how == "sidecar")
@@ -225,14 +227,14 @@ class Folder:
             caption = (
                 self.captions.of_side_file(path) if problem else self.captions.of_file(path, self._roles.preview_of.get(path))
             )
-        mark = "unread_files" if problem.startswith(UNREAD) else "side_files" if problem in (HIDDEN, MASK) else ""
-        packed = UNREAD_ARCHIVES * (entry.problem.startswith(UNREAD) and is_archive(path.name))
-        content = EMBEDDED_IMAGES * (problem.startswith(UNREAD) and path in self._embedding)
+        mark = "unread_files" if is_unread(problem) else "side_files" if has_code(problem, Code.HIDDEN, Code.MASK) else ""
+        packed = UNREAD_ARCHIVES * (is_unread(entry.problem) and is_archive(path.name))
+        content = EMBEDDED_IMAGES * (is_unread(problem) and path in self._embedding)
         if path in self._unknown or (self._unread.get(path) and is_dump(path.name) and not was_named(path)):
             content = UNREAD_ARRAYS
         about = {"problem": problem, "status": entry.status or "skipped"}
         marks = [mark, packed, content, *role.marks]
-        if problem.startswith(NO_FOOTAGE):
+        if code_of(problem) is Code.NO_FOOTAGE:
             marks.append(HIDDEN_ARRAYS * (path.suffix.lower() in (*ARRAYS, ".pt", ".zip") and self.tree.is_hidden(path)))
             marks += self._arrays.other_data.get(path, ())
             marks.append(LATENT_SHAPES * (path in self._unread and has_latent_columns(self.tree, path)))
@@ -245,10 +247,13 @@ class Folder:
             return FORKED
         if ending not in self.wanted:
             why = self._unread.get(path) or self._embedding.get(path) or self._unknown.get(path)
-            return (
-                f"{UNREAD}: {why}" if why else f"{NO_FOOTAGE} {' '.join(sorted(self.wanted & (USUAL_IMAGES | USUAL_VIDEOS)))}"
-            )
+            if why:
+                return not_read(why)
+            return reworded(NO_FOOTAGE, f"{NO_FOOTAGE} {' '.join(sorted(self.wanted & (USUAL_IMAGES | USUAL_VIDEOS)))}")
         return role.problem
+
+    def _is_mask(self, path: Path) -> bool:
+        return code_of(self._roles.of(self.tree.name(path)).problem) is Code.MASK
 
     @cached_property
     def _repeats(self) -> Mapping[Path, tuple[int, str]]:
@@ -331,6 +336,6 @@ class Folder:
         file, part = self.tree.place(first)
         skipped = self._skipped.get((folder, (before, after)), [])
         place = Place(file, part_text(FRAMES, frames.rate, last, skipped, parse_part(part)[-1]))
-        joined = JOINED_TARS * any(map(self.tree.is_joined, frames.paths))
+        mark = JOINED_TARS * any(map(self.tree.is_joined, frames.paths))
         name = self.tree.name(folder if own else folder / f"{before}{start}-{last}{after}")
-        return self._item(named, name, place, self.captions.of_frames(named, first), "frames", "archives" * bool(part), joined)
+        return self._item(named, name, place, self.captions.of_frames(named, first), "frames", "archives" * bool(part), mark)

@@ -18,9 +18,10 @@ from typing import Any
 
 from ..._base.lists.caption_text import no_caption
 from ..._base.lists.list_cells import caption_text
+from ..._base.reasons import Code, Reason, reworded
 from ..._compat.part_ids import PartIds
 from ..._datasets.formats.cells import PARQUET, open_table
-from ..._datasets.items.item import UNREAD, Item, make_item, place_inside, readable, scene_of
+from ..._datasets.items.item import Item, make_item, not_read, place_inside, readable, scene_of
 from ..._datasets.items.places import CELL_FRAMES, Episode, part_text
 from ...errors import ClipError, VidmemError
 from .caption_lists import json_of
@@ -30,7 +31,7 @@ EPISODES = "episodes"
 """Mark of these items in Item.read_as."""
 UNKNOWN_EPISODES = "unknown_episodes"
 """Mark of a video that is read whole, because the folder meta does not say where its episodes lie."""
-NO_EPISODE = "LeRobot's folder meta names no episode for it"
+NO_EPISODE = Reason(Code.NO_EPISODE, "LeRobot's folder meta names no episode for it")
 """How the reason begins for which a split leaves out other footage in a data set."""
 RECORDED_FRAME = re.compile(r"images/.+/episode[-_][0-9]+/frame[-_][0-9]+\.\w+")
 INFO = ("meta", "info.json")
@@ -215,7 +216,7 @@ class Episodes:
                 runs = _episode_rows(path)
             except ClipError as error:
                 name = readable(self._tree.name(path))
-                yield make_item(self._source, name, str(path), problem=f"{UNREAD}: {error.reason}", status=error.status)
+                yield make_item(self._source, name, str(path), problem=not_read(error.reason), status=error.status)
                 continue
             for camera in cameras:
                 for number, rows in runs.items():
@@ -248,10 +249,11 @@ def strays_among(items: Iterable[Item], files: Iterable[Path]) -> dict[str, str]
         files: absolute paths of the files of the set, without the excluded ones.
     """
     roots = {path.parent.parent for path in files if path.parts[-2:] == INFO and Dataset(path.parent.parent).version}
-    found = {}
+    found: dict[str, str] = {}
     for item in items if roots else ():
         if not item.episode and not roots.isdisjoint(Path(os.path.abspath(item.place.file)).parents):
-            found[item.clip_id] = f"{NO_EPISODE} ({item.noticed})" if UNKNOWN_EPISODES in item.read_as else NO_EPISODE
+            why = f" ({item.noticed})" if UNKNOWN_EPISODES in item.read_as else ""
+            found[item.clip_id] = reworded(NO_EPISODE, NO_EPISODE + why)
     return found
 
 

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path
 
 from ..._datasets.formats.event_files import LoggedImage, list_images
-from ..._datasets.items.item import UNREAD, Item, is_event_file, make_item, readable
+from ..._datasets.items.item import Item, is_event_file, make_item, not_read, readable
 from ..._datasets.items.places import EVENT, part_text
 from ..._datasets.items.roles import Assigned
 from .tree import Tree
@@ -46,7 +46,7 @@ class LoggedSamples:
                 self._source,
                 readable(self._tree.name(path)),
                 str(path),
-                problem=f"{UNREAD}: {logged.problem}",
+                problem=not_read(logged.problem),
                 status=logged.status,
                 read_as=("unread_files", EVENT_FILES),
             )

@@ -12,7 +12,7 @@ from ..._base.lists.list_cells import caption_text, cell_text
 from ..._base.lists.list_columns import find_columns
 from ..._datasets.formats.cells import PARQUET, Address, files_in, media_columns, open_table, values_of
 from ..._datasets.items.guesses import Guesses
-from ..._datasets.items.item import UNREAD, Item, Place, make_item, readable, scene_of
+from ..._datasets.items.item import Item, Place, make_item, not_read, readable, scene_of
 from ..._datasets.items.places import CELL, Row, part_text
 from ..._datasets.items.roles import Assigned
 from ...errors import ClipError
@@ -77,7 +77,7 @@ class MediaTables:
             yield from self._rows(path, name, columns, role_of)
         except ClipError as error:
             split = role_of(f"{name}/{columns[0].name}" if columns else name).split
-            about: dict[str, Any] = {"problem": f"{UNREAD}: {error.reason}", "status": error.status}
+            about: dict[str, Any] = {"problem": not_read(error.reason), "status": error.status}
             yield make_item(self._source, name, str(path), split=split, read_as=("unread_files",), **about)
 
     def _rows(self, path: Path, name: str, columns: Sequence[Column], role_of: Callable[[str], Assigned]) -> Iterator[Item]:

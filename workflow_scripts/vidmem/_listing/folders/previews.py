@@ -7,6 +7,7 @@ from collections.abc import Collection, Iterator
 from functools import cache, partial
 from pathlib import Path
 
+from ..._base.reasons import reworded
 from ..._datasets.items.guesses import Guesses, spread
 from ..._datasets.items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Place, readable
 from ..._datasets.items.roles import ASSUMED_PREVIEWS, NO_PREVIEWS, PREVIEW, Assigned
@@ -36,7 +37,7 @@ def previews_among(tree: Tree, files: Collection[Path], guesses: Guesses) -> Ite
 
     are_all_previews = all(map(is_preview, probed))
     for image in images:
-        role = Assigned(f"{PREVIEW} {readable(videos[_stem(image)][-1].name)}")
+        role = Assigned(reworded(PREVIEW, f"{PREVIEW} {readable(videos[_stem(image)][-1].name)}"))
         if are_all_previews and image not in probed:
             role = role._replace(marks=(ASSUMED_PREVIEWS,))
         elif not is_preview(image):

@@ -14,6 +14,7 @@ from functools import partial
 from pathlib import Path
 
 from ..._base.lists.caption_text import checked_text
+from ..._base.reasons import reworded
 from ..._base.text import some
 from ..._datasets.items.guesses import Guesses
 from ..._datasets.items.item import IMAGE_SUFFIXES, Item, make_item, readable
@@ -73,7 +74,7 @@ def _stand_ins(source: dict, array: Listed, originals: Mapping[str, str]) -> dic
 
 
 def _problem(repeats: Sequence[str], originals: Mapping[str, str]) -> str:
-    return f"{STORED_TWICE}: {some(len(repeats), 'item')}, such as {readable(originals[repeats[0]])}"
+    return reworded(STORED_TWICE, f"{STORED_TWICE}: {some(len(repeats), 'item')}, such as {readable(originals[repeats[0]])}")
 
 
 def _repeated_items(source: dict, tree: Tree, roles: Roles, arrays: Sequence[tuple[Path, Listed]]) -> dict[str, str]:

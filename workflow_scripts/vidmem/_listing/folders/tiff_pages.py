@@ -10,7 +10,7 @@ from pathlib import Path
 
 from ..._compat.part_ids import PartIds
 from ..._datasets.items.guesses import Guesses
-from ..._datasets.items.item import UNREAD, Item, Place, scene_of
+from ..._datasets.items.item import Item, Place, not_read, scene_of
 from ..._datasets.items.places import PAGE, parse_part, part_text
 from ..._video.tiff_pages import TIFF_ENDINGS, Page, Stack, stack_of
 from ...errors import ClipError
@@ -53,7 +53,7 @@ def page_items(whole: Item, stack: Stack) -> Iterator[Item]:
         place = Place(whole.place.file, part_text(PAGE, 0, *page, member))
         yield replace(whole, clip_id=ids.of(whole.clip_id, number), name=f"{whole.name}#{number}", place=place, scene=scene)
     if stack.fault:
-        yield replace(whole, clip_id=ids.of(whole.clip_id), problem=f"{UNREAD}: {stack.fault}", status="undecodable")
+        yield replace(whole, clip_id=ids.of(whole.clip_id), problem=not_read(stack.fault), status="undecodable")
 
 
 def as_pages(item: Item) -> list[Item]:

@@ -17,7 +17,7 @@ from ..._base.machine.faults import suppress_file_faults
 from ..._datasets.arrays.containers.signatures import START_BYTES, may_be_container
 from ..._datasets.formats.cells import holds_media
 from ..._datasets.items.guesses import Guesses
-from ..._datasets.items.item import UNREAD, Place, is_event_file
+from ..._datasets.items.item import Place, is_event_file, not_read
 from ..._datasets.items.places import MEMBER, part_text
 from ..._video.files import File, check_file, open_content
 from ..._video.tiff_pages import is_stack
@@ -214,8 +214,8 @@ class Tree:
         try:
             members, _, damage = self._archive(path)
         except ClipError as error:
-            return [Entry(path, f"{UNREAD}: {error.reason}", error.status)]
-        rest = [Entry(path, f"{UNREAD}: {damage}", "undecodable")] if damage else []
+            return [Entry(path, not_read(error.reason), error.status)]
+        rest = [Entry(path, not_read(damage), "undecodable")] if damage else []
         if not any(map(matters, members, members.values())):
             return rest or [entry]
         self._members |= {path / name: (path, name) for name in members}

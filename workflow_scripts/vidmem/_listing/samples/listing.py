@@ -16,10 +16,19 @@ from pathlib import Path
 from typing import Any
 
 from ..._base.identity import hash_text, slug
-from ..._base.lists.caption_text import checked_text
-from ..._base.lists.list_cells import LEFT_OUT, not_negative, whole_number
+from ..._base.lists.caption_text import checked_text, no_caption
+from ..._base.lists.list_cells import DigitsLeftOut, not_negative, whole_number
 from ..._base.lists.list_faults import Faults, each_made
-from ..._datasets.items.item import IMAGE_SUFFIXES, UNREAD, VIDEO_SUFFIXES, Item, file_state, parse_place, readable
+from ..._base.reasons import code_of, joined, reworded
+from ..._datasets.items.item import (
+    IMAGE_SUFFIXES,
+    VIDEO_SUFFIXES,
+    Item,
+    file_state,
+    is_unread,
+    parse_place,
+    readable,
+)
 from ..._datasets.items.places import array_name
 from ..._datasets.items.roles import GIVEN, INPUT_IMAGES, LATENT_SHAPES, NAMED_ARRAYS, NAMED_FILES, SECOND_FORM, SIDE_FILES
 from ..._datasets.sample_provenance import INPUT, LAST_INPUT, UNSPLIT_SHEETS
@@ -178,7 +187,7 @@ def _with_last_inputs(made: list[Made], inputs: Inputs) -> list[Made]:
             completed[one.item.clip_id] = _marked(replace(one, noted=noted | {LAST_INPUT: path}), LAST_FRAMES)
         elif path:
             noticed = f"its given last frame {readable(os.path.basename(path))} does not exist, so its end counts as generated"
-            item = replace(one.item, noticed="; ".join(filter(None, (one.item.noticed, noticed))))
+            item = replace(one.item, noticed=joined(one.item.noticed, noticed))
             completed[one.item.clip_id] = replace(one, item=item, noted=noted)
     return [completed.get(one.item.clip_id, one) for one in made]
 
@@ -229,13 +238,13 @@ def left_out_items(name: str, model: dict) -> list[Item]:
     originals = _originals(made, model)
     repeats = (replace(one.item, name=one.file) for one in made if one.file in originals)
     return [item for item in items if item.problem] + [
-        replace(item, problem=f"{SECOND_FORM} {originals[item.name]}") for item in repeats
+        replace(item, problem=reworded(SECOND_FORM, f"{SECOND_FORM} {originals[item.name]}")) for item in repeats
     ]
 
 
 def _is_stray(place: str, item: Item) -> bool:
-    is_lost = bool(item.problem) and not item.problem.startswith(UNREAD)  # a hidden file is opened only on request
-    return item.problem.startswith(SIDE_FILES) or (is_lost and is_hidden(place))
+    is_lost = bool(item.problem) and not is_unread(item.problem)  # a hidden file is opened only on request
+    return code_of(item.problem) in SIDE_FILES or (is_lost and is_hidden(place))
 
 
 def _folder_items(name: str, model: dict) -> Iterator[tuple[str, Item]]:
@@ -264,7 +273,7 @@ def _made(name: str, where: str, row: Mapping[str, str], item: Item, known: dict
         problem = {"problem": row["reason"] or "the list names no file", "status": "failed"}
     prompt_id, noted = _prompt_id(row), {key: row[key] for key in (*NOTED, INPUT, LAST_INPUT) if row.get(key)}
     prompt, fault = checked_text(row["prompt"])
-    noticed = f"no prompt: {fault}" if fault else item.noticed
+    noticed = no_caption(fault, "prompt") or item.noticed
     own = Item(
         f"{prompt_id}-s{sample}", name, "folder", item.place, caption=prompt, noticed=noticed, read_as=item.read_as, **problem
     )
@@ -277,10 +286,8 @@ def _seed(text: str) -> int | str:
     """A seed; as text if a table of clips cannot hold it, or if pandas or a spreadsheet left digits out."""
     try:
         seed = not_negative(whole_number(text))
-    except ValueError as error:
-        if str(error) == LEFT_OUT:
-            return text
-        raise
+    except DigitsLeftOut:
+        return text
     return seed if seed <= LARGEST else str(seed)
 
 

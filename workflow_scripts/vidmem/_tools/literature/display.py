@@ -14,9 +14,10 @@ from ..._audit.report.left_out import left_out_of_samples, left_out_of_training
 from ..._audit.report.notes import left_out_notes
 from ..._audit.report.phrases import wrapped
 from ..._audit.report.searched_part import part_warnings
+from ..._base.reasons import REASON_COLUMNS, Code, has_code, reasons_in
 from ..._base.store import save_text
 from ..._base.text import short_name
-from .images import KEEP_APART, ONE_SIZE
+from .images import KEEP_APART
 from .scores import SAMPLES, TRAINING
 from .table import EXACT, SSCD_RATE
 
@@ -37,7 +38,8 @@ def save_literature(run: Results, table: pd.DataFrame, csv: Path, text: Path) ->
     shown = table.assign(label=[_label(run, row) for row in table.itertuples()])
     notes = [*part_warnings(run), *DEFINITIONS, *dict.fromkeys([*_notes(shown), *_named_arrays(run)]), LIMIT]
     intervals = f"Parentheses hold {level_words(run.interval.level)} for independent items ({run.interval.method})."
-    save_exhibit(str(csv), table, Exhibit(CAPTION, " ".join([*notes, intervals]), _cells(shown, with_intervals=True)))
+    exhibit = Exhibit(CAPTION, " ".join([*notes, intervals]), _cells(shown, with_intervals=True))
+    save_exhibit(str(csv), table.drop(columns="reason_code"), exhibit)
 
     cells = _cells(shown, with_intervals=False).set_index("Items").rename_axis(None)
     lines = [line for note in notes for line in wrapped(note, "  * ", "    ")]
@@ -48,7 +50,7 @@ def save_literature(run: Results, table: pd.DataFrame, csv: Path, text: Path) ->
 def _named_arrays(run: Results) -> Iterator[str]:
     """Yield which arrays were held out or left out because of their names."""
     for corpus in run.corpora:
-        found = left_out_of_training(run.clip_shards(f"corpus-{corpus}").each("split", "reason", "provenance"))
+        found = left_out_of_training(run.clip_shards(f"corpus-{corpus}").each("split", "provenance", *REASON_COLUMNS))
         yield from (note.text for note in left_out_notes(found, "training"))
     for name in run.models:
         found = left_out_of_samples(name, run.settings["models"][name], run.clips(f"generated-{name}"))
@@ -93,7 +95,8 @@ def _pixel_notes(row: Any) -> Iterator[str]:
 
 def _notes(table: pd.DataFrame) -> Iterator[str]:
     """Yield how the numbers were made, and what they leave out. A note may come several times."""
-    for row in table[table["step"].isna() & table["epoch"].isna()].itertuples():
+    whole = table[table["step"].isna() & table["epoch"].isna()]
+    for row, reason in zip(whole.itertuples(), reasons_in(whole)):
         yield f"Training items: {row.n_training:,}. SSCD preset: {row.preset}; scores of other presets are not comparable."
         if row.search != EXACT:
             yield f"The SSCD scores can differ from those of a plain search of all pairs (search: {row.search})."
@@ -101,13 +104,13 @@ def _notes(table: pd.DataFrame) -> Iterator[str]:
             yield f"Training items that could not be read, and are left out: {row.n_training_unread:,}."
         if row.n_not_compared:
             yield f"{row.label}: {row.n_not_compared:,} of {row.n + row.n_not_compared:,} were not compared, and are left out."
-        if row.not_read not in row.reason and row.set != TRAINING:
+        if row.not_read and not has_code(reason, Code.UNREAD) and row.set != TRAINING:
             yield f"These numbers are incomplete: {row.not_read}."
         if pd.notna(row.n_images):
             yield from _pixel_notes(row)
         if row.reason:
             yield f"{NOTHING}: {row.reason}."
-        if ONE_SIZE in row.reason:
+        if has_code(reason, Code.OTHER_SIZE):
             yield "To resize real images to the samples' size, see docs/reference/methods/literature.md."
         if row.set == TRAINING:
             yield "A real item is compared with the training items of other sources. Its duplicates among them count."

@@ -15,6 +15,7 @@ import pandas as pd
 
 from ..._audit.decide.results import Results
 from ..._base.clip_table import usable
+from ..._base.reasons import Code, Reason
 from ..._base.text import short_name
 from ..._datasets.contents import content_at
 from ..._datasets.items.item import Item
@@ -28,7 +29,6 @@ from ..._video.frames import crop_fraction, fit_frames
 from ..._video.reels import Reel
 from ...errors import ClipError, VidmemError
 
-ONE_SIZE = "the pixel rules need images of one size"
 KEEP_APART = "--sequences never keeps numbered images and the rows of an array apart"
 READ_AGAIN = "the pixel rules read the files again"
 
@@ -37,7 +37,11 @@ Size = tuple[int, int]
 
 
 class NotComparable(Exception):
-    """The pixel rules are not defined for a set. The message says why."""
+    """The pixel rules are not defined for a set, for a `reason`."""
+
+    def __init__(self, reason: str) -> None:
+        super().__init__(reason)
+        self.reason = reason
 
 
 class Frame(NamedTuple):
@@ -95,7 +99,7 @@ class Images:
             if image.shape[:2] != size:
                 if not may_resize:
                     found = f"{self.file_of(frame.clip_id)} has {size_words(image.shape)} pixels, not {size_words(size)}"
-                    raise NotComparable(f"{ONE_SIZE}, but {found}")
+                    raise NotComparable(Reason(Code.OTHER_SIZE, f"the pixel rules need images of one size, but {found}"))
                 image = fit_frames(image[None], size, self.item_of(frame.clip_id)[1].fit)[0]
                 self.resized.add(frame)
             yield image

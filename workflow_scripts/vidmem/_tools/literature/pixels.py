@@ -93,7 +93,7 @@ def search_pixels(run: Results, corpus: str, sides: Mapping[Side, Sequence[str]]
                     found.ranges[side] = scale.ranges
                 yield from _queries(side, images[side], ids, found.size, may_resize and not side.model)
             except NotComparable as error:
-                found.reasons[side] = str(error)
+                found.reasons[side] = error.reason
             if all(other in found.reasons for other in sides if other.model):  # a baseline alone is not worth the scan
                 raise NotComparable(found.reasons[side])
 
@@ -109,7 +109,7 @@ def search_pixels(run: Results, corpus: str, sides: Mapping[Side, Sequence[str]]
             stream = progress(real.read(frames, found.size, may_resize), "compare pixels", len(frames), "image")
             found.outcomes.append(_outcomes(chunk, _scan(chunk, frames, stream, sources)))
     except NotComparable as error:
-        found.reasons = dict.fromkeys(sides, str(error)) | found.reasons
+        found.reasons = dict.fromkeys(sides, error.reason) | found.reasons
     found.n_resized = len(real.resized)
     return found
 

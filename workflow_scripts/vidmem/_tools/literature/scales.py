@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
 from contextlib import closing
 from pathlib import Path
@@ -11,6 +10,7 @@ from typing import Any, NamedTuple
 import numpy as np
 
 from ..._base.machine.faults import suppress_file_faults
+from ..._base.reasons import REASON_COLUMNS, Code, detail_of, mentions, reasons_in
 from ..._datasets.arrays.range_words import range_in_words, range_of_item
 from ..._datasets.arrays.value_range import UNCERTAIN_RANGE
 from ..._datasets.items.guesses import spread
@@ -18,13 +18,11 @@ from ..._datasets.items.item import STACKS, Item, Place
 from ..._datasets.items.places import FRAMES, MEMBER, parse_part, part_text
 from ..._datasets.reading import content_of
 from ..._metrics.pixel_scales import CHANCE
-from ..._video.images import FULL, SCALED, Look, is_deep, open_picture
+from ..._video.images import FULL, Look, is_deep, open_picture
 from .images import Images, NotComparable
 
 ONE_SCALE = "the pixel rules need one scale"
 HINT = "state black and white of each side, as in --training-levels 0,4095 or --generated-levels full"
-LEVELS = re.compile(rf"levels (\S+ to \S+) {SCALED}")
-"""What the decoder notes of an image file of more than 8 bits."""
 OF_BYTES = "0 to 255"
 OF_FLOATS = "0 to 1"
 OF_16_BITS = f"0 to {FULL}"
@@ -62,8 +60,8 @@ def scale_of(images: Images, clip_ids: Sequence[str]) -> Scale:
     probed = spread(clip_ids, PROBED)
     shown = [(image.max(), np.ptp(image, axis=2).mean()) for image in map(images.middle_of, probed)]
     brightest, colour = np.array(shown).T
-    noted = images.clips.where(lambda clips: clips["reason"].str.contains(SCALED), "clip_id", "reason")
-    reasons = dict(zip(noted["clip_id"], noted["reason"], strict=True))
+    noted = images.clips.where(lambda clips: mentions(clips, Code.SCALED), "clip_id", *REASON_COLUMNS)
+    reasons = dict(zip(noted["clip_id"], reasons_in(noted), strict=True))
     ranges = set()
     is_stated = False
     for clip_id in clip_ids if images.listed else ():
@@ -73,11 +71,11 @@ def scale_of(images: Images, clip_ids: Sequence[str]) -> Scale:
             raise NotComparable(f"{ONE_SCALE}, but the range of {images.file_of(clip_id)} is in doubt: {HINT}")
         if of_array := range_of_item(item):
             ranges.add(_range_of_array(of_array, wanted.look))
-        elif found := LEVELS.search(reasons.get(clip_id, "")):
-            if isinstance(wanted.look.levels, str) and found[1] != OF_FLOATS:
-                stretched = f"{images.file_of(clip_id)} was stretched from its own levels, {found[1]}"
+        elif levels := detail_of(reasons.get(clip_id, ""), Code.SCALED):
+            if isinstance(wanted.look.levels, str) and levels != OF_FLOATS:
+                stretched = f"{images.file_of(clip_id)} was stretched from its own levels, {levels}"
                 raise NotComparable(f"{ONE_SCALE}, but {stretched}: {HINT}")
-            ranges.add(found[1])
+            ranges.add(levels)
         elif item.place.file.endswith(STACKS):  # a list names it, and its range is decided as it is read
             ranges.add("black to white of each listed stack")
         elif clip_id in probed:

@@ -15,6 +15,7 @@ from ..._audit.report.corpus_counts import counts_of
 from ..._audit.report.coverage import unread_keys, unsplit_sheets
 from ..._audit.report.phrases import unread_files, unsplit_files
 from ..._base.clip_table import REFERENCE_SPLITS
+from ..._base.reasons import REASON_COLUMNS, Code, Reason, joined, reason_columns
 from ..._config.audit import Audit
 from ..._datasets.sample_provenance import file_of
 from ..._listing.trainers.checkpoint_files import find_weights
@@ -40,13 +41,14 @@ OPTIONAL_INTEGERS = ["step", "epoch", "n_resized", *(f"{rate}_count" for rate in
 
 
 def literature_table(run: Results) -> pd.DataFrame:
-    """A table of COLUMNS. A number that is not defined is missing, and `reason` says why.
+    """A table of COLUMNS and `reason_code`. A number that is not defined is missing, and `reason` says why.
 
     Raises:
         VidmemError: nothing was compared, and no unread file explains it; or an image cannot be read again.
     """
     rows = [row for corpus in run.corpora for row in _rows_of_corpus(run, corpus)]
     table = pd.DataFrame(rows, columns=COLUMNS).astype(dict.fromkeys(OPTIONAL_INTEGERS, "Int64"))
+    table = table.assign(**reason_columns([row["reason"] for row in rows]))
     samples = table[table["set"] == SAMPLES]
     if not samples["n"].any() and samples["not_read"].eq("").all():
         expected = "a sample that can be compared" if table["n_training"].any() else "a training item that can be read"
@@ -70,7 +72,7 @@ def _rows_of_corpus(run: Results, corpus: str) -> Iterator[dict[str, Any]]:
         )
         row = about_side | _numbers(run, side, of_side, pixels)
         if side.model and not row["n"] and row["not_read"]:
-            row["reason"] += f"; {row['not_read']}"
+            row["reason"] = joined(row["reason"], Reason(Code.UNREAD, row["not_read"]))
         yield row
         for checkpoint, clip_ids in _checkpoints(run, side.model):
             yield about_side | checkpoint | _numbers(run, side, of_side[clip_ids], pixels)
@@ -95,7 +97,8 @@ def _not_read(run: Results, corpus: str, side: Side) -> Iterator[str]:
     shards = run.clip_shards(f"corpus-{corpus}")
     real = {"training": REFERENCE_SPLITS} | ({"held_out": ("heldout",)} if side.set == HELD_OUT else {})
     for name, splits in real.items():
-        if found := unread_keys(clips[clips["split"].isin(splits)] for clips in shards.each("split", "reason", "provenance")):
+        parts = shards.each("split", "provenance", *REASON_COLUMNS)
+        if found := unread_keys(clips[clips["split"].isin(splits)] for clips in parts):
             yield unread_files(found, name)
     if side.model:
         samples = run.clips(f"generated-{side.model}")

@@ -8,9 +8,10 @@ from typing import Any
 
 import pandas as pd
 
+from ..._base.reasons import Code, code_of
 from ..._base.text import on_one_line, short_name, some
 from ..._listing.examples.set_files import SetFiles
-from ..._listing.folders.lerobot import NO_EPISODE, strays_among
+from ..._listing.folders.lerobot import strays_among
 from ..._video.files import check_file
 from ...errors import ClipError, VidmemError
 from ..duplicates.answer import examples
@@ -49,7 +50,7 @@ def unusable_records(items: pd.DataFrame, unusable: Mapping[str, str], where: st
     records = [{"file": files[name], "reason": reason} for name, reason in unusable.items()]
     if not records or len(records) < len(items):
         return records
-    strays = [record for record in records if record["reason"].startswith(NO_EPISODE)]
+    strays = [record for record in records if code_of(record["reason"]) is Code.NO_EPISODE]
     named = dict.fromkeys(on_one_line(f"{one['file']}: {one['reason']}", 300) for one in (records[0], *strays[:1]))
     hint = "fetch the files again; if all examples lack one part, such as a camera, name it with --exclude"
     if strays:

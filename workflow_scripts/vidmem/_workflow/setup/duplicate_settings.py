@@ -11,7 +11,7 @@ from typing import Any
 
 from ..._base.text import on_one_line
 from ..._config.strict_yaml import read_strictly
-from ..._datasets.items.item import UNREAD
+from ..._datasets.items.item import is_unread
 from ..._listing.corpus import list_source
 from ..._tools.split.folder import SplitFolder
 from ...errors import VidmemError
@@ -51,7 +51,7 @@ def settings_of_sides(run: str, sides: Mapping[str, dict[str, Any]]) -> dict[str
         items += listed
         counts.append(len(listed))
         if not counts[-1]:
-            unread = (on_one_line(f"{item.name} is {item.problem}", 400) for item in found if item.problem.startswith(UNREAD))
+            unread = (on_one_line(f"{item.name} is {item.problem}", 400) for item in found if is_unread(item.problem))
             hint = next(unread, "docs/reference/folders.md says what is read")
             raise VidmemError("videos or images", "none", source["path"], hint)
     settings["shards"] = 1 if sum(counts) <= FEW_FILES else min(MAX_SHARDS, 2 + sum(counts) // FILES_PER_SHARD)

@@ -16,8 +16,8 @@ from typing import Any
 from ..._base.code_location import workflow_folder
 from ..._base.identity import slug
 from ..._base.levels import SIDE_AXES, SIDE_OPTIONS
-from ..._base.lists.caption_text import why_lost
 from ..._base.machine.system import DEVICE, WINDOWS, relative
+from ..._base.reasons import Code, has_code
 from ..._config.checks import OF_FOLDERS
 from ..._config.completion import complete_config
 from ..._config.schema import Config, load_schema
@@ -357,7 +357,7 @@ def _follow_folders(settings: _Keys, stored: _Keys, asked: str) -> _Keys:
         if model["kind"] == "files":
             own = footage_of(as_source(name, model)) if os.path.exists(model["path"]) else []
             made += own
-            has_prompts = any(item.caption or why_lost(item.noticed) for item in own)
+            has_prompts = any(item.caption or has_code(item.noticed, Code.LOST_CAPTION) for item in own)
             if stored.get("models", {}).get(name, {}).get("captions") != "sidecar" and not has_prompts:
                 model["captions"] = "none"
         elif "limit" in model.get("prompts", {}) and "first_frame" not in model and not any(item.caption for item in training):

@@ -11,6 +11,7 @@ from itertools import islice
 from pathlib import Path
 
 from ..._base.machine.faults import suppress_file_faults
+from ..._base.reasons import Code, has_code
 from ..._base.text import on_one_line, short_name, some
 from ..._config.schema import Config
 from ..._datasets.arrays.range_words import range_in_words, range_of_item
@@ -21,9 +22,9 @@ from ..._datasets.items.item import Item, names_image
 from ..._datasets.items.places import MEMBER, parse_part
 from ..._datasets.items.roles import (
     BY_MARK,
-    Reason,
+    Explanation,
     Role,
-    reason_of,
+    explanation_of,
 )
 from ..._datasets.items.segments import ALREADY_CUT, SEGMENTS, WRONG_TIMES
 from ..._datasets.layouts import is_still
@@ -42,7 +43,7 @@ from ..._listing.trainers.named_prompts import prompts_in_names
 from ..._listing.trainers.sample_names import names_setting
 from ..._video.decode import read_image
 from ..._video.files import check_file
-from ..._video.images import COMPOSITED, SCALED, Look
+from ..._video.images import SCALED, Look
 from ...errors import ClipError, VidmemError
 from .training_steps import step_lines
 
@@ -256,8 +257,8 @@ def _looks(images: Sequence[Item], look: Look) -> Iterator[str]:
         with suppress_file_faults(Exception):  # decoders may raise anything on a damaged file
             if isinstance(content := content_at(place, look), Path | bytes):
                 reasons.append(read_image(content, look).reason)
-    for note, words in ((COMPOSITED, f"on {look.transparency} (transparency)"), (SCALED, f"{SCALED} (levels)")):
-        if count := sum(note in reason for reason in reasons):
+    for code, words in ((Code.COMPOSITED, f"on {look.transparency} (transparency)"), (Code.SCALED, f"{SCALED} (levels)")):
+        if count := sum(has_code(reason, code) for reason in reasons):
             yield f"{count} of {some(len(opened), 'opened image')} {words}"
 
 
@@ -272,9 +273,10 @@ def _size(item: Item) -> int:
 
 def _role_lines(items: Iterable[Item], usual: Role, is_list: bool) -> Iterator[str]:
     """A line for each role and reason: the count, an example, and the option that changes it. No option changes a list."""
-    reasons = defaultdict[Reason, list[Item]](list)
+    reasons = defaultdict[Explanation, list[Item]](list)
     for item in items:
-        reasons[reason_of(item.problem, item.read_as, Role.HELD_OUT if item.split == "heldout" else usual)].append(item)
+        role = Role.HELD_OUT if item.split == "heldout" else usual
+        reasons[explanation_of(item.problem, item.read_as, role)].append(item)
     for role in Role:
         of_role = [reason for reason in reasons if reason.role == role]
         for reason in of_role[:MAX_REASONS]:
