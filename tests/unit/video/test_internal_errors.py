@@ -7,6 +7,7 @@ from PIL import Image
 
 from refusals import refused
 from small_data import write_clip
+from vidmem._base.reasons import Code, Reason
 from vidmem._datasets import reading
 from vidmem._listing.corpus import list_corpus
 from vidmem._listing.samples.listing import list_made
@@ -17,6 +18,7 @@ from vidmem._video.internal_errors import InternalErrors
 SOURCE = {"name": "a", "kind": "folder", "split": "member", "captions": "none", "windows": 1, "fps": 8, "fit": "crop"}
 CORPUS = {"frames": 2, "size": [16, 16], "min_information": 0}
 MODEL = {"frames": 2, "size": [16, 16], "fps": 8, "fit": "crop", "max_damaged": 1.0, "captions": "none"}
+ODD = Reason(Code.INTERNAL_ERROR, "internal error: odd")
 
 
 @pytest.fixture(scope="module")
@@ -96,19 +98,19 @@ def test_a_type_error_inside_pillow_is_damage(folder, monkeypatch):
 def test_rare_odd_files_stop_no_large_corpus():
     errors = InternalErrors()
     for number in range(1, 10_001):
-        errors.see(str(number), ["internal error: odd" if number % 200 == 0 else ""])
+        errors.see(str(number), [ODD if number % 200 == 0 else ""])
     errors.end()
-    refused(lambda: [errors.see(f"{number}.mov", ["internal error: odd"]) for number in range(60)], "101 of the first 10051")
+    refused(lambda: [errors.see(f"{number}.mov", [ODD]) for number in range(60)], "101 of the first 10051")
 
 
 def test_a_small_shard_stops_if_all_its_files_fail_but_one_file_never_does():
     errors = InternalErrors()
     for _ in range(5):
-        errors.see("long.mp4", ["internal error: odd"] * 32)
+        errors.see("long.mp4", [ODD] * 32)
     errors.end()
     errors = InternalErrors()
     for name in ("a.mp4", "b.mp4"):
-        errors.see(name, ["internal error: odd"])
+        errors.see(name, [ODD])
     refused(errors.end, "2 of the first 2 files")
 
 

@@ -40,7 +40,7 @@ SENTENCES = ["a lion in the grass, at noon", "a rabbit"]
 def test_the_number_of_prompts(form, texts, n_prompts):
     files = [form.format(text, number) for text in texts for number in range(5)]
     clips = pd.DataFrame({"provenance": [json.dumps({"kind": "files", "file": file}) for file in files]})
-    clips = clips.assign(prompt_id=[f"f-{file}" for file in files], caption="", reason="")
+    clips = clips.assign(prompt_id=[f"f-{file}" for file in files], caption="", reason_code="")
     assert with_named_prompts(clips)["prompt_id"].nunique() == n_prompts
     assert with_named_prompts(clips.assign(caption=files))["prompt_id"].equals(clips["prompt_id"])
 
@@ -55,5 +55,5 @@ def test_the_number_of_a_sample_is_no_possible_step():
 def test_it_is_known_whether_anything_tells_the_prompts(form, caption, is_unknown):
     files = [f"{form.format(number)}.png" for number in range(3)]
     clips = pd.DataFrame({"provenance": [json.dumps({"kind": "files", "file": file}) for file in files]})
-    clips = clips.assign(prompt_id=[f"f-{file}" for file in files], caption=caption, reason="", status="ok")
+    clips = clips.assign(prompt_id=[f"f-{file}" for file in files], caption=caption, reason_code="", status="ok")
     assert has_unknown_prompts(with_named_prompts(clips)) == is_unknown

@@ -5,11 +5,12 @@ import json
 import pandas as pd
 
 from vidmem._audit.report.clip_counts import clips_to_compare
+from vidmem._compat.reason_codes import with_clip_codes
 
 
 def table(*rows):
     named = [dict(zip(("file", "status", "reason"), row, strict=True)) for row in rows]
-    clips = pd.DataFrame(named).assign(source="s")
+    clips = with_clip_codes(pd.DataFrame(named)).assign(source="s")
     return clips.assign(provenance=[json.dumps({"kind": "folder", "file": file}) for file in clips["file"]])
 
 

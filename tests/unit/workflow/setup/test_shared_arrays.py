@@ -10,6 +10,7 @@ from array_files import cifar_python_bytes, npy_bytes, npz_bytes, tar_bytes
 from trainer_folders import fill, listed, view
 from vidmem._api.inputs import many_items
 from vidmem._audit.report.left_out import left_out_of_samples, left_out_of_training
+from vidmem._base.reasons import reason_cells
 from vidmem._datasets.items.places import array_name
 from vidmem._listing.corpus import listed_items
 from vidmem._listing.samples.listing import as_source
@@ -91,9 +92,9 @@ def test_the_inventory_and_the_verdict_name_the_arrays(root):
     assert "  held out: 3, such as all.npz/x_test#0: named as test data, beside training data (--include)" in lines
     assert "  real data among samples: 1, such as train.npy: named as real data (--include)" in lines
     rows = [
-        (item.split, item.problem, json.dumps({"file": name, "read_as": item.read_as}))
+        {"split": item.split, "provenance": json.dumps({"file": name, "read_as": item.read_as}), **reason_cells(item.problem)}
         for name, item in listed(root / "all.npz").items()
     ]
-    clips = pd.DataFrame(rows, columns=["split", "reason", "provenance"])
+    clips = pd.DataFrame(rows)
     assert left_out_of_training([clips]) == {"held_out_arrays": ["all.npz/x_test"], "left_out_arrays": ["all.npz/samples"]}
     assert left_out_of_samples("generated", config["models"]["generated"], clips) == {"left_out_arrays": ["train.npy"]}
