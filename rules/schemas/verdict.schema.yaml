@@ -769,13 +769,6 @@ $defs:
     additionalProperties: false
     required: [compared_s, present_s, lost_s]
     properties:
-      compared_s: {type: number, minimum: 0, description: Seconds that were compared.}
-      present_s:
-        anyOf:
-        - {type: number, minimum: 0}
-        - {type: 'null'}
-        description: Seconds that the files have; null if the duration of no file can be read any more.
-      lost_s: {type: number, minimum: 0, description: Seconds of whole videos that were lost to damage.}
       estimated:
         enum: [true]
         description: Present if the durations are estimated from a subset of the files.
@@ -812,6 +805,13 @@ $defs:
         type: array
         items: {$ref: '#/$defs/LeftOut'}
         description: Other images and videos that were left out by their names, by reason.
+      compared_s: {type: number, minimum: 0, description: Seconds that were compared.}
+      present_s:
+        anyOf:
+        - {type: number, minimum: 0}
+        - {type: 'null'}
+        description: Seconds that the files have; null if the duration of no file can be read any more.
+      lost_s: {type: number, minimum: 0, description: Seconds of whole videos that were lost to damage.}
   PartialVideo:
     type: object
     additionalProperties: false

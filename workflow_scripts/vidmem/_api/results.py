@@ -16,17 +16,17 @@ import numpy as np
 import pandas as pd
 
 from .._audit.report.checkpoints import checkpoints_table
+from .._audit.report.closest_pairs import strongest_of
 from .._audit.report.match_rows import NUMBERS, TEXTS, table_of
 from .._audit.report.outcome import n_copies, overall_answer
 from .._audit.report.phrases import match_sentence
 from .._audit.report.verdict_file import read_verdict
 from .._audit.verify.grades import SCENE
 from .._base.store import CheckedArray, load_csv, load_tables
-from .._compat.match_reasons import current_matches
 from .._datasets.recording import Recording
 from .._metrics.registry import KINDS
 from .._records.match import Match
-from .._records.verdict import Verdict
+from .._records.verdict import ModelVerdict, Verdict
 from .._video.stored_frames import at_set_size
 from .._weights.pinned import weights_in
 from .._workflow.followed_files import WORKING_FOLDER
@@ -69,7 +69,15 @@ class Comparison:
             ends = (best.generated_s, best.duration_s), (best.training_s, best.duration_s * best.speed)
             spans = [None if np.isnan(start) else (round(start, 3), round(start + length, 3)) for start, length in ends]
         content, motion = (round(float(scores[kind]), 6) if kind in scores else None for kind in ("content", "motion"))
-        return cls(content, motion, bool(matches["verified"].any()), spans[0], spans[1], matches, weights_in([computed_by]))
+        return cls(
+            content,
+            motion,
+            bool(matches["verified"].any()),
+            spans[0],
+            spans[1],
+            _released_columns(matches),
+            weights_in([computed_by]),
+        )
 
     def __str__(self) -> str:
         scene = self.matches["finding"].eq(SCENE).any()
@@ -81,6 +89,11 @@ class Comparison:
             text = f"no score: {best.reason}" if np.isnan(best.score) else f"{best.score:.2f}  {match_sentence(best)}"
             lines.append(f"{best.kind:8} {text}")
         return "\n".join(lines)
+
+
+def _released_columns(matches: pd.DataFrame) -> pd.DataFrame:
+    """A table of matches as the API returns it, which is without the codes of its reasons."""
+    return matches.drop(columns="reason_code", errors="ignore")
 
 
 def strongest_first(matches: pd.DataFrame) -> pd.DataFrame:
@@ -135,7 +148,10 @@ class Result:
         rows = []
         flagged = strongest_first(self.matches[self.matches["flagged"]]).drop_duplicates(["model", "generated_id"])
         for match in map(Match.from_row, flagged.head(PAIRS).to_dict("records")):
-            corpus = self.verdict["models"][match.model].get("corpus", "*")
+            model: ModelVerdict = self.verdict["models"][match.model]
+            corpus = model.get("corpus", "*")
+            if any(listed.is_regularization for listed in strongest_of(model["content"]) if listed.source == match.source):
+                match = replace(match, is_regularization=True)
             times = np.array([match.sample_s, match.source_s, match.duration_s, match.speed], float)
             sample_s, source_s, duration_s, speed = times
             middle = np.nan_to_num(duration_s) / 2
@@ -205,12 +221,12 @@ def load_results(path: Path | str) -> Result:
             warnings.warn(f"{path} has no tables/matches.csv, so the result lacks some of its copies.", stacklevel=2)
     if "training_sources" not in next(iter(verdict["models"].values())):  # releases knew only copies and files
         matches = matches.assign(memorized=matches["verified"], training_source=matches["training_file"])
-    return Result(matches, dict(verdict), root)
+    return Result(_released_columns(matches), dict(verdict), root)
 
 
 def read_matches(file: Path) -> pd.DataFrame:
     """A table of matches from its CSV file. A missing number is NaN, and a missing text is ''."""
-    return current_matches(load_csv(file, dtype=dict.fromkeys(TEXTS, str), na_values={name: [""] for name in NUMBERS}))
+    return load_csv(file, dtype=dict.fromkeys(TEXTS, str), na_values={name: [""] for name in NUMBERS})
 
 
 def records_of(matches: pd.DataFrame) -> list[dict[str, Any]]:

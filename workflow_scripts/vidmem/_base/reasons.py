@@ -88,6 +88,8 @@ class Code(StrEnum):
     """Its frames have less information than the configuration demands."""
     BLANK = auto()
     """Its frames show nothing."""
+    NOISE = auto()
+    """Its frames are noise. Such a reason also has the code `blank`."""
     NO_EPISODE = auto()
     """It lies in a LeRobot data set, but belongs to none of its episodes."""
 

@@ -59,15 +59,9 @@ class Coverage(TypedDict):
     """Present after a first pass."""
 
 
-class SideCoverage(TypedDict):
-    """What was compared of the training data, or of the samples."""
+class SideDetails(TypedDict):
+    """What was left out or lost of the training data, or of the samples. Each key is absent if it does not apply."""
 
-    compared_s: Seconds
-    """Seconds that were compared."""
-    present_s: Seconds | None
-    """Seconds that the files have; null if the duration of no file can be read any more."""
-    lost_s: Seconds
-    """Seconds of whole videos that were lost to damage."""
     estimated: NotRequired[Literal[True]]
     """Present if the durations are estimated from a subset of the files."""
     n_partial: NotRequired[int]
@@ -98,6 +92,17 @@ class SideCoverage(TypedDict):
     """The first twenty arrays whose names say another side."""
     left_out: NotRequired[list[LeftOut]]
     """Other images and videos that were left out by their names, by reason."""
+
+
+class SideCoverage(SideDetails):
+    """What was compared of the training data, or of the samples."""
+
+    compared_s: Seconds
+    """Seconds that were compared."""
+    present_s: Seconds | None
+    """Seconds that the files have; null if the duration of no file can be read any more."""
+    lost_s: Seconds
+    """Seconds of whole videos that were lost to damage."""
 
 
 class PartialVideo(TypedDict):

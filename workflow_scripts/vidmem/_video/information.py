@@ -40,7 +40,7 @@ def why_empty(frames: np.ndarray) -> str:
         causes = "a safety checker, numbers that overflow or pixels of 0 to 1"
         return Reason(Code.BLANK, f"every frame is of one colour, as {causes} leave it")
     if all(neighbour_correlation(grey_levels(frame[None])[0]) < RELATED for frame in frames):
-        return Reason(Code.BLANK, "every frame is noise, as too few steps or another scheduler leave it")
+        return Reason((Code.BLANK, Code.NOISE), "every frame is noise, as too few steps or another scheduler leave it")
     return ""
 
 

@@ -8,7 +8,6 @@ from contextlib import suppress
 from itertools import groupby
 from operator import itemgetter
 from pathlib import Path
-from typing import Any
 
 import pandas as pd
 
@@ -16,6 +15,8 @@ from ..._base.clip_table import is_usable
 from ..._base.packed import PackedSort
 from ..._base.store import load_table
 from ..._datasets.side_rows import is_clip
+from ..._records.coverage import Unusable
+from ..._records.values import Side
 from ...errors import VidmemError
 from .notes import unusable_notes
 
@@ -29,7 +30,7 @@ def clips_to_compare(clips: pd.DataFrame) -> dict[str, int]:
     return {str(status): int(count) for status, count in counts.items()}
 
 
-class Unusable:
+class UnusableCounter:
     """Counts the rows that cannot be used, in the parts of a clip table.
 
     Reasons that differ only in their numbers, or in what was noticed besides, are one cause.
@@ -53,21 +54,29 @@ class Unusable:
         groups = (list(group) for _, group in groupby(rows, itemgetter(0)))
         self._causes.extend([*group[0], len(group)] for group in groups)
 
-    def key(self) -> dict[str, Any]:
-        """See `unusable` in verdict.schema.yaml; {} if all rows can be used."""
+    def key(self) -> Unusable | None:
+        """What a verdict says of these rows; None if all rows can be used."""
         if not self._n_lost:
-            return {}
+            return None
         groups = (list(group) for _, group in groupby(self._causes, itemgetter(0)))
         # The example is the smallest one, so that it does not depend on the order of the shards.
         count, example = max(((sum(row[-1] for row in group), group[0]) for group in groups), key=itemgetter(0))
         _, reason, provenance, status, _ = example
-        found = {"n": self._n_lost, "of": self._n_rows, "status": status, "cause": reason[:LONGEST_CAUSE], "n_cause": count}
-        return found | ({"file": file} if (file := json.loads(provenance).get("file")) else {})
+        unusable: Unusable = {
+            "n": self._n_lost,
+            "of": self._n_rows,
+            "status": status,
+            "cause": reason[:LONGEST_CAUSE],
+            "n_cause": count,
+        }
+        if file := json.loads(provenance).get("file"):
+            unusable["file"] = file
+        return unusable
 
 
-def count_unusable(clips: pd.DataFrame) -> dict[str, Any]:
-    """The key of Unusable for one table."""
-    unusable = Unusable()
+def count_unusable(clips: pd.DataFrame) -> Unusable | None:
+    """The key of UnusableCounter for one table."""
+    unusable = UnusableCounter()
     unusable.add(clips)
     return unusable.key()
 
@@ -79,17 +88,18 @@ def unread_so_far(root: Path) -> list[str]:
         root: folder of the run's results.
     """
     told = []
-    for kind, side in (("corpus", "training"), ("generated", "generated")):
+    sides: dict[str, Side] = {"corpus": "training", "generated": "generated"}
+    for kind, side in sides.items():
         for folder in sorted(root.glob(f"data/{kind}-*")):
             with suppress(VidmemError):  # a damaged table is the error of the run
-                if found := _count_unread(sorted(folder.glob("*.clips.parquet"))):
-                    told += [f"{folder.name}: {note.text}" for note in unusable_notes({side: found})]
+                if unread := _count_unread(sorted(folder.glob("*.clips.parquet"))):
+                    told += [f"{folder.name}: {note.text}" for note in unusable_notes({side: unread})]
     return told
 
 
-def _count_unread(tables: Sequence[Path]) -> dict[str, Any]:
+def _count_unread(tables: Sequence[Path]) -> Unusable | None:
     """As count_unusable, without skipped rows."""
-    unusable = Unusable()
+    unusable = UnusableCounter()
     for table in tables:
         unusable.add(load_table(table, ["status", "reason", "provenance"]).query("status != 'skipped'"))
     return unusable.key()

@@ -7,8 +7,9 @@ from collections import Counter
 from ..._base.clip_shards import ClipShards
 from ..._base.clip_table import REFERENCE_SPLITS, usable
 from ..._datasets.side_rows import is_clip
+from ..._records.values import Side
 from ..decide.results import Results
-from .clip_counts import Unusable, clips_to_compare
+from .clip_counts import UnusableCounter, clips_to_compare
 
 MAX_LISTED_ITEMS = 100_000
 """Items of a corpus up to which the page and corpus_status.csv may have a row for each."""
@@ -23,7 +24,7 @@ class CorpusCounts:
         copies: how often a row was in training -> the number of such rows.
         n_training_read, n_training_videos: the usable training items, and those of them with several frames.
         has_only_stills: whether every usable item has one frame.
-        unusable: 'training' and 'held_out' -> the key of Unusable.
+        unusable: 'training' and 'held_out' -> the key of UnusableCounter.
     """
 
     def __init__(self, shards: ClipShards) -> None:
@@ -32,7 +33,7 @@ class CorpusCounts:
         self.n_training_videos = 0
         self.has_only_stills = True
         statuses = Counter[str]()
-        unusable = {"training": Unusable(), "held_out": Unusable()}
+        unusable: dict[Side, UnusableCounter] = {"training": UnusableCounter(), "held_out": UnusableCounter()}
         for rows in shards.each("split", "status", "reason", "reason_code", "provenance", "count", "copies"):
             clips = rows[is_clip(rows)]
             training = clips[clips["split"].isin(REFERENCE_SPLITS)]

@@ -29,6 +29,8 @@ from ..._listing.folders.sequences import EVERY_FRAME
 from ..._listing.folders.tiff_pages import TIFF_PAGES
 from ..._listing.samples.listing import list_made
 from ..._metrics.registry import GSSCD
+from ..._records.coverage import Coverage, FirstPass, KeyframeRecall, SideCoverage, SideDetails
+from ..._records.verdict import ModelVerdict
 from ..._video.further_images import FURTHER_IMAGES
 from ...errors import VidmemError
 from ..calibrate.calibration import FLOOR
@@ -36,7 +38,7 @@ from ..decide.prompts import NAMED_PROMPT
 from ..decide.results import Results
 from .covered_videos import NAMED, CoveredVideos, partial_keys
 from .left_out import left_out_of_samples, left_out_of_training
-from .searched_part import part_key
+from .searched_part import part_of_corpus
 
 ASKED = 1000
 """Most videos of a side whose files are asked for their length, where windows were read. Larger sides give a sample."""
@@ -45,30 +47,43 @@ NOTED |= {"alpha_tracks": Code.ALPHA_TRACK, "size_limits": Code.TOO_LARGE, "furt
 """Conventions of the decoder -> the code of such a clip's reason."""
 
 
-def coverage_of(run: Results, name: str) -> dict[str, Any]:
-    """The key `coverage` of a model's verdict; see verdict.schema.yaml."""
+def coverage_of(run: Results, name: str) -> Coverage:
+    """The key `coverage` of a model's verdict."""
     model = run.settings["models"][name]
     corpus = model["corpus"]
-    real = run.compute_once(lambda: _of_corpus(run, corpus), ("coverage", corpus))
+    training, sha256 = run.compute_once(lambda: _of_corpus(run, corpus), ("coverage", corpus))
+    coverage: Coverage = {"mode": "windows", "training": training, "generated": _of_samples(run, name)}
+    if is_whole(run.settings):
+        coverage["mode"] = "whole"
+        coverage["sha256"] = sha256
+        _add_self_tests(coverage, run, corpus)
+    elif why := why_not_whole(run.settings):
+        coverage["why"] = why
+    if part := part_of_corpus(run, corpus):
+        coverage["part"] = part
+    return coverage
+
+
+def _of_samples(run: Results, name: str) -> SideCoverage:
+    model = run.settings["models"][name]
     samples = run.clips(f"generated-{name}")
     if is_whole(run.settings) or model["kind"] != "files":
-        generated = _of_videos(run, f"generated-{name}", corpus).coverage()
+        side = _of_videos(run, f"generated-{name}", model["corpus"]).coverage()
     else:
-        generated = _of_windows(
-            ClipShards.of(samples), lambda ids: (one.item for one in list_made(name, model) if one.item.clip_id in ids)
+        side = _of_windows(
+            ClipShards.of(samples), lambda ids: (made.item for made in list_made(name, model) if made.item.clip_id in ids)
         )
-    generated |= unread_keys([samples]) | _excluded([model]) | unsplit_sheets(samples) | lost_captions([samples])
-    generated |= left_out_of_samples(name, model, samples)
-    return real | {"generated": generated} | _how_compared(run, corpus) | part_key(run, corpus)
+    details = unread_keys([samples]) | _excluded([model]) | unsplit_sheets(samples) | lost_captions([samples])
+    return {**side, **details, **left_out_of_samples(name, model, samples)}
 
 
-def _excluded(entries: Iterable[Mapping[str, Any]]) -> dict[str, list[str]]:
+def _excluded(entries: Iterable[Mapping[str, Any]]) -> SideDetails:
     patterns = [pattern for keys in entries for pattern in keys.get("exclude", ())]
     return {"excluded": patterns[:NAMED]} if patterns else {}
 
 
-def _of_corpus(run: Results, corpus: str) -> dict[str, Any]:
-    """The keys that take a pass over a corpus. All its models share them."""
+def _of_corpus(run: Results, corpus: str) -> tuple[SideCoverage, str]:
+    """The coverage of a corpus, and the hash of its files if they were read whole. All its models share this pass over it."""
     shards = run.clip_shards(f"corpus-{corpus}")
     sources = run.settings["corpora"][corpus]["sources"]
     training = (clips[clips["split"].isin(REFERENCE_SPLITS)] for clips in shards.each("split", "provenance", *REASON_COLUMNS))
@@ -78,18 +93,20 @@ def _of_corpus(run: Results, corpus: str) -> dict[str, Any]:
         absent |= left_out_of_training(shards.each("split", "provenance", *REASON_COLUMNS))
     if is_whole(run.settings):
         videos = _of_videos(run, f"corpus-{corpus}", corpus, REFERENCE_SPLITS)
-        return {"training": videos.coverage() | absent, "sha256": videos.sha256()}
-    return {
-        "training": _of_windows(shards, lambda ids: (item for _, item in find_items(sources, ids)), REFERENCE_SPLITS) | absent
-    }
+        return {**videos.coverage(), **absent}, videos.sha256()
+    windows = _of_windows(shards, lambda ids: (item for _, item in find_items(sources, ids)), REFERENCE_SPLITS)
+    return {**windows, **absent}, ""
 
 
-def _how_compared(run: Results, corpus: str) -> dict[str, Any]:
-    if not is_whole(run.settings):
-        return {"mode": "windows"} | ({"why": why} if (why := why_not_whole(run.settings)) else {})
+def _add_self_tests(coverage: Coverage, run: Results, corpus: str) -> None:
+    """Add the length of the negatives, and what the search of whole videos finds of the controls."""
     lengths = run.parts(f"data/corpus-{corpus}/excerpts.parquet").groupby("group")["seconds"].sum()
-    baseline = {"baseline_s": round(float(lengths.mean()), 2)} if len(lengths) else {}
-    return {"mode": "whole", **baseline, **_recall(run, corpus), **_first_pass(run, corpus)}
+    if len(lengths):
+        coverage["baseline_s"] = round(float(lengths.mean()), 2)
+    if recall := _recall(run, corpus):
+        coverage["recall"] = recall
+    if has_first_pass(run.settings):
+        coverage["first_pass"] = _first_pass(run, corpus, recall)
 
 
 def _of_videos(run: Results, name: str, corpus: str, splits: Sequence[str] = ()) -> CoveredVideos:
@@ -114,9 +131,7 @@ def _flow_counts(files: Mapping[str, Sequence[str]], shards: Iterable[int]) -> d
     return counts
 
 
-def _of_windows(
-    shards: ClipShards, items_of: Callable[[set[str]], Iterable[Item]], splits: Sequence[str] = ()
-) -> dict[str, Any]:
+def _of_windows(shards: ClipShards, items_of: Callable[[set[str]], Iterable[Item]], splits: Sequence[str] = ()) -> SideCoverage:
     """Coverage of clips of which windows were read.
 
     Args:
@@ -142,11 +157,13 @@ def _of_windows(
     read = float(np.concatenate(lengths).sum())
     if len(chosen) and not measured:
         return {"compared_s": round(read, 2), "present_s": None, "lost_s": 0.0}
-    known = sum(own["read"] for own in measured)
+    known = sum(file["read"] for file in measured)
     factor = read / known if known else 1.0
-    found = {f"{key}_s": round(factor * sum(own[key] for own in measured), 2) for key in ("compared", "present")}
-    estimated = {"estimated": True} if factor > 1.001 else {}
-    return found | {"lost_s": 0.0} | estimated | partial_keys([own for own in measured if own["why"]])
+    compared, present = (round(factor * sum(file[key] for file in measured), 2) for key in ("compared", "present"))
+    side: SideCoverage = {"compared_s": compared, "present_s": present, "lost_s": 0.0}
+    if factor > 1.001:
+        side["estimated"] = True
+    return {**side, **partial_keys([file for file in measured if file["why"]])}
 
 
 def _measured(files: Iterable[list[tuple[Item, float, float]]], clips: pd.DataFrame) -> Iterator[dict]:
@@ -172,33 +189,31 @@ def _measured(files: Iterable[list[tuple[Item, float, float]]], clips: pd.DataFr
         yield {"file": file, "compared": round(compared, 3), "present": round(present, 3), "why": why, "read": read}
 
 
-def _recall(run: Results, corpus: str) -> dict[str, Mapping]:
-    """What the search finds of the controls that a dense scan of their source finds."""
+def _recall(run: Results, corpus: str) -> KeyframeRecall | None:
+    """What the search finds of the controls that a dense scan of their source finds; None without such a scan."""
     scores, threshold = run.scores(f"calibration-{corpus}"), run.thresholds(corpus)[GSSCD]
     if "dense" not in scores:
-        return {}
-    own = scores[(scores["normalisation"] == "raw") & (scores["dense"] >= threshold)]
-    found = own[own["value"] >= threshold]
-    loss = round(float((found["dense"] - found["value"]).mean()), 3) if len(found) else None
-    return {"recall": {"n": len(own), "found": len(found), "mean_loss": loss}}
+        return None
+    findable = scores[(scores["normalisation"] == "raw") & (scores["dense"] >= threshold)]
+    retrieved = findable[findable["value"] >= threshold]
+    loss = round(float((retrieved["dense"] - retrieved["value"]).mean()), 3) if len(retrieved) else None
+    return {"n": len(findable), "found": len(retrieved), "mean_loss": loss}
 
 
-def _first_pass(run: Results, corpus: str) -> dict[str, Mapping]:
-    """How a first pass looked at the videos, and how many edited copies it found; {} without one."""
-    if not has_first_pass(run.settings):
-        return {}
+def _first_pass(run: Results, corpus: str, recall: KeyframeRecall | None) -> FirstPass:
+    """How a first pass looked at the videos, and how many edited copies it found."""
     scores = run.scores(f"calibration-{corpus}")
     copies = scores[(scores["normalisation"] == "raw") & (scores["kind"] == "positive")].dropna(subset="value")
-    found: dict[str, Any] = {"descriptors": stored_preset(run.settings), "flow": stored_estimator(run.settings)}
-    if (recall := _recall(run, corpus).get("recall")) and recall["n"]:
-        found["content"] = {key: recall[key] for key in ("n", "found")}
+    first_pass: FirstPass = {"descriptors": stored_preset(run.settings), "flow": stored_estimator(run.settings)}
+    if recall and recall["n"]:
+        first_pass["content"] = {"n": recall["n"], "found": recall["found"]}
     rows = copies[copies["metric"] == run.settings["motion"]["metric"]]
     if len(rows):
-        found["motion"] = {"n": len(rows), "found": int((rows["value"] > FLOOR).sum())}
-    return {"first_pass": found}
+        first_pass["motion"] = {"n": len(rows), "found": int((rows["value"] > FLOOR).sum())}
+    return first_pass
 
 
-def add_reading(verdict: dict[str, Any], run: Results, name: str) -> None:
+def add_reading(verdict: ModelVerdict, run: Results, name: str) -> None:
     """Give the verdict on a model the key `read_as`."""
     model = run.settings["models"][name]
     real = run.clip_shards(f"corpus-{model['corpus']}").each("provenance", "reason_code")
@@ -216,13 +231,13 @@ def add_reading(verdict: dict[str, Any], run: Results, name: str) -> None:
             verdict["read_as"]["generated"].append("sample_prompts")
 
 
-def unsplit_sheets(samples: pd.DataFrame) -> dict[str, Any]:
+def unsplit_sheets(samples: pd.DataFrame) -> SideDetails:
     """The key `unsplit_sheets` for a clip table: how many usable samples seem to be sheets, and the first; {} for none."""
     files = [file_of(provenance) for provenance in usable(samples)["provenance"] if may_be_sheet(provenance)]
     return {"unsplit_sheets": {"n": len(files), "file": min(files)}} if files else {}
 
 
-def lost_captions(parts: Iterable[pd.DataFrame]) -> dict[str, Any]:
+def lost_captions(parts: Iterable[pd.DataFrame]) -> SideDetails:
     """The key `lost_captions`: how many usable items have a caption that cannot be read, and the first; {} for none."""
     count = 0
     first: tuple[str, str] | None = None
@@ -250,7 +265,7 @@ def unread_rows(clips: pd.DataFrame) -> pd.DataFrame:
     return clips[is_mainly(clips, Code.UNREAD) | mentions(clips, Code.FURTHER_IMAGES)]
 
 
-def unread_keys(parts: Iterable[pd.DataFrame]) -> dict[str, Any]:
+def unread_keys(parts: Iterable[pd.DataFrame]) -> SideDetails:
     """The keys of a side on its files that may hold images and were not read; {} for none."""
     files: list[tuple[str, str]] = []
     n_unread = 0
@@ -266,7 +281,16 @@ def unread_keys(parts: Iterable[pd.DataFrame]) -> dict[str, Any]:
             n_arrays += not {UNREAD_ARRAYS, TIFF_PAGES}.isdisjoint(about.get("read_as", ()))
             n_in_part += not is_unread(why)
         files = sorted(files)[:NAMED]
-    named = [{"file": file, "reason": str(without_heading(why)), "reason_code": str(code_of(why))} for file, why in files]
-    counts = {"n_unread": n_unread, "n_unread_containers": n_containers, "n_unread_arrays": n_arrays}
-    counts |= {"n_read_in_part": n_in_part} if n_in_part else {}
-    return counts | {"unread": named} if files else {}
+    if not files:
+        return {}
+    details: SideDetails = {
+        "n_unread": n_unread,
+        "n_unread_containers": n_containers,
+        "n_unread_arrays": n_arrays,
+        "unread": [
+            {"file": file, "reason": str(without_heading(why)), "reason_code": str(code_of(why))} for file, why in files
+        ],
+    }
+    if n_in_part:
+        details["n_read_in_part"] = n_in_part
+    return details

@@ -8,12 +8,12 @@ from array import array
 from collections.abc import Iterable, Iterator, Mapping
 from itertools import count, groupby
 from operator import itemgetter
-from typing import Any
 
 import pandas as pd
 
 from ..._base.identity import TextHash
 from ..._base.packed import PackedSort
+from ..._records.coverage import PartialVideo, SideCoverage, SideDetails
 
 NAMED = 20
 """Most files of a side that a verdict names as compared in part or as unread, and most patterns that it names as excluded."""
@@ -53,7 +53,7 @@ class CoveredVideos:
         """The hash of the fingerprints of all files."""
         return TextHash(self._fingerprints).hexdigest()
 
-    def coverage(self) -> dict[str, Any]:
+    def coverage(self) -> SideCoverage:
         """The keys of the side. Files are summed in the order of their ids, so that no rounding depends on the shards."""
         seconds = {name: array("d") for name in SECONDS}
 
@@ -65,8 +65,10 @@ class CoveredVideos:
                     yield {"file": file, "compared": compared, "present": present, "why": why}
 
         named = partial_keys(partial_files())
-        without_motion = {"n_without_motion": self._n_without_motion} if self._n_without_motion else {}
-        return {f"{name}_s": round(sum(values), 2) for name, values in seconds.items()} | named | without_motion
+        if self._n_without_motion:
+            named["n_without_motion"] = self._n_without_motion
+        compared, present, lost = (round(sum(seconds[name]), 2) for name in SECONDS)
+        return {"compared_s": compared, "present_s": present, "lost_s": lost, **named}
 
     def _longest_of_each_file(self) -> Iterator[list]:
         for _, group in groupby(self._clips, itemgetter(0)):
@@ -75,12 +77,12 @@ class CoveredVideos:
             yield [first_id, *max(clips, key=itemgetter(2))[2:]]
 
 
-def partial_keys(files: Iterable[dict]) -> dict[str, Any]:
+def partial_keys(files: Iterable[dict]) -> SideDetails:
     """`n_partial` and `partial` for the files that were compared in part; {} for none."""
     numbers = count()
     counted = (own for own, _ in zip(files, numbers))
     worst = heapq.nsmallest(NAMED, counted, key=lambda own: (own["compared"] - own["present"], own["file"]))
-    named = [
+    named: list[PartialVideo] = [
         {"file": own["file"], "compared_s": own["compared"], "present_s": own["present"], "reason": own["why"]} for own in worst
     ]
     return {"n_partial": next(numbers), "partial": named} if named else {}

@@ -11,7 +11,7 @@ import numpy as np
 import pandas as pd
 
 from ..._base.clip_table import is_usable
-from ..._base.reasons import Code, reason_cells
+from ..._base.reasons import Code, reason_cells, reason_in, reworded
 from ..._base.statistics import Interval, IntervalRule
 from ..._config.audit import CALIBRATED, is_prompted
 from ..._metrics.registry import KINDS, REGIONS, metric_of
@@ -103,7 +103,7 @@ class ModelResults:
     @cached_property
     def unusable(self) -> dict[Side, Unusable]:
         """Items that could not be used, for each side that has any; see count_unusable."""
-        sides = self.counts.unusable | {"generated": count_unusable(self.clips)}
+        sides: dict[Side, Unusable | None] = {**self.counts.unusable, "generated": count_unusable(self.clips)}
         return {side: items for side, items in sides.items() if items}
 
 
@@ -240,7 +240,9 @@ def _circumstances(evidence: Evidence, results: ModelResults) -> Circumstances:
     row, rule = rows_of_table2(results.name, results.shares)[0], AnswerRule(**results.config["answer"])
     why_undefined = NO_REGIONS if evidence.kind == REGIONS and evidence.is_conditioned else ""
     if not row["n_ok"] and len(results.clips):
-        why_undefined = f"none of its samples can be compared: {results.clips['reason'].mode().iloc[0]}"
+        reasons = results.clips["reason"]
+        most_common = reason_in(results.clips[reasons == reasons.mode().iloc[0]].iloc[0])
+        why_undefined = reworded(most_common, f"none of its samples can be compared: {most_common}")
     prompted = is_prompted(results.config["models"][results.name])
     missing = lacking_parts(
         results.counts.training, int(row["n_failed"]), int(row["n_prompts"]), rule, results.unusable, prompted

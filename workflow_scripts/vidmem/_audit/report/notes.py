@@ -15,7 +15,7 @@ from ..._config.first_pass import SMALL_PRESET
 from ..._datasets.arrays.set_axes import AXES_HINT, UNCERTAIN_AXES
 from ..._metrics.registry import KINDS, REGIONS
 from ..._records.answer import KindVerdict, RealPair, RealPairs, SampleList, SomeOf, StatedRankTest, VerifiedCopies
-from ..._records.coverage import FirstPass, SideCoverage, Unusable
+from ..._records.coverage import FirstPass, SideCoverage, SideDetails, Unusable
 from ..._records.values import ComparedSide, Kind, Priority, Side
 from ..._records.verdict import ModelVerdict
 from ..decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, WORDS
@@ -209,7 +209,7 @@ def _left_out(covered: SideCoverage, side: ComparedSide) -> Iterator[Note]:
         yield Note("without_flow", NOT_COMPARED, {"n": count}, text)
 
 
-def left_out_notes(covered: SideCoverage, side: ComparedSide) -> Iterator[Note]:
+def left_out_notes(covered: SideDetails, side: ComparedSide) -> Iterator[Note]:
     """The arrays and files of one side that were held out or left out because of their names."""
     what = "samples" if side == "training" else "real images"
     texts: dict[Literal["held_out_arrays", "left_out_arrays"], str] = {

@@ -11,7 +11,7 @@ from ..._base.text import clock, on_one_line, percent, short_name
 from ..._config.coverage import has_only_pairs
 from ..._datasets.items.roles import REGULARIZATION
 from ..._records.answer import ScoreRate
-from ..._records.coverage import Coverage, SearchedPart, SideCoverage
+from ..._records.coverage import Coverage, SearchedPart, SideCoverage, SideDetails
 from ..._records.match import Match
 from ..._records.values import ComparedSide, Kind, Side
 from ..._records.verdict import ModelVerdict
@@ -200,7 +200,7 @@ def lost_seconds(coverage: Coverage | None, allowed: float, kind: Kind = "motion
     return texts
 
 
-def unread_files(side: SideCoverage, name: Side) -> str:
+def unread_files(side: SideDetails, name: Side) -> str:
     """The first unread file of a side with its reason, and how many more there are, as a part of a sentence."""
     first, more = side["unread"][0], side["n_unread"] - 1
     files = short_name(first["file"], 60) + f" and {more:,} more" * bool(more)
@@ -209,8 +209,12 @@ def unread_files(side: SideCoverage, name: Side) -> str:
 
 def unsplit_files(coverage: Coverage | None) -> str:
     """The samples that seem to be sheets and were not split, as a part of a sentence; '' without any."""
-    samples = coverage and coverage.get("generated")
-    if not samples or not (sheets := samples.get("unsplit_sheets")):
+    return sheets_in_words(samples) if coverage and (samples := coverage.get("generated")) else ""
+
+
+def sheets_in_words(samples: SideDetails) -> str:
+    """The same from the part of the coverage that is about the samples."""
+    if not (sheets := samples.get("unsplit_sheets")):
         return ""
     if sheets["n"] == 1:
         return f"the file {short_name(sheets['file'], 60)} seems to be a sheet of several samples, and was not split"

@@ -5,7 +5,6 @@ from __future__ import annotations
 import math
 from collections import Counter
 from collections.abc import Iterable, Sequence
-from typing import Any
 
 import pandas as pd
 
@@ -13,30 +12,31 @@ from ..._base.clip_table import REFERENCE_SPLITS, usable
 from ..._base.identity import video_of
 from ..._datasets.items.item import LIST_ROWS, stated_rows
 from ..._listing.fraction import count_left_out, is_partial
+from ..._records.coverage import PartialSource, SearchedPart
 from ...errors import VidmemError
 from ..decide.results import Results
 from .phrases import part_warning
 
 
-def part_key(run: Results, corpus: str) -> dict[str, Any]:
-    """The key `part` of the coverage of a corpus; {} if no training item was left out. See verdict.schema.yaml."""
+def part_of_corpus(run: Results, corpus: str) -> SearchedPart | None:
+    """The key `part` of the coverage of a corpus; None if no training item was left out."""
     sources = run.settings.get("corpora", {}).get(corpus, {}).get("sources", ())  # programs for releases may give none
     if not any(map(is_partial, sources)):
-        return {}
+        return None
     columns = ["clip_id", "source", "split", "status"]
     if any("repeated_captions" in source for source in sources):
         columns.append("provenance")
     tables = run.clip_shards(f"corpus-{corpus}").each(*columns)
     part = run.compute_once(lambda: searched_part(sources, tables), ("part", corpus))
-    return {"part": part} if part["sources"] else {}
+    return part if part["sources"] else None
 
 
 def part_warnings(run: Results) -> list[str]:
     """The searched share of each corpus of which training items were left out, for outputs that do not read the verdict."""
-    return [f"Corpus {name}: {part_warning(part)}" for name in run.corpora if (part := part_key(run, name).get("part"))]
+    return [f"Corpus {name}: {part_warning(part)}" for name in run.corpora if (part := part_of_corpus(run, name))]
 
 
-def searched_part(sources: Sequence[dict], tables: Iterable[pd.DataFrame]) -> dict[str, Any]:
+def searched_part(sources: Sequence[dict], tables: Iterable[pd.DataFrame]) -> SearchedPart:
     """Count the listed and the searched training items, from the clip tables of a corpus. A video's windows count once."""
     from ..._listing.hub_datasets import located  # it loads the readers of lists, which a scan of folders does without
 
@@ -50,10 +50,10 @@ def searched_part(sources: Sequence[dict], tables: Iterable[pd.DataFrame]) -> di
         if "provenance" in items:
             firsts = items.drop_duplicates("source")
             list_rows |= {name: stated_rows(text, LIST_ROWS) for name, text in zip(firsts["source"], firsts["provenance"])}
-    part: dict[str, Any] = {"n_searched": n_searched, "n_listed": chosen.total(), "sources": []}
+    part: SearchedPart = {"n_searched": n_searched, "n_listed": chosen.total(), "share": 0.0, "sources": []}
     for source in filter(is_partial, sources):
         name = source["name"]
-        about = {"name": name, "fraction": source.get("fraction"), "seed": source.get("fraction_seed", 0)}
+        about: PartialSource = {"name": name, "fraction": source.get("fraction", 1.0), "seed": source.get("fraction_seed", 0)}
         if "repeated_captions" in source:
             n_left_out = list_rows[name] - chosen[name]
             about |= {"fraction": chosen[name] / list_rows[name], "repeated_captions": source["repeated_captions"]}

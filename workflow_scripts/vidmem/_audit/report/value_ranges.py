@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import json
 from collections import Counter
-from collections.abc import Iterable, Mapping
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterable
+from typing import TYPE_CHECKING
 
 from ..._base.text import some
 from ..._datasets.arrays.range_words import range_in_words
+from ..._records.coverage import Levels
+from ..._records.values import Side
 
 if TYPE_CHECKING:
     import pandas as pd
@@ -18,26 +20,25 @@ if TYPE_CHECKING:
 NOUNS = {"training": "training item", "held_out": "held-out item", "generated": "sample"}
 
 
-def levels_key(run: Results, name: str) -> dict[str, Any]:
-    """The key `levels` of the verdict on a model; {} if no side has arrays."""
+def levels_of(run: Results, name: str) -> list[Levels]:
+    """The key `levels` of the verdict on a model; empty if no side has arrays."""
     corpus = run.settings["models"][name]["corpus"]
     shards = run.clip_shards(f"corpus-{corpus}")
     real = run.compute_once(lambda: _ranges(shards.each("provenance", "split"), "training"), ("levels", corpus))
-    found = [*real, *_ranges([run.clips(f"generated-{name}")], "generated")]
-    return {"levels": found} if found else {}
+    return [*real, *_ranges([run.clips(f"generated-{name}")], "generated")]
 
 
-def _ranges(parts: Iterable[pd.DataFrame], side: str) -> list[dict[str, Any]]:
-    counts = Counter[tuple[str, str]]()
+def _ranges(parts: Iterable[pd.DataFrame], side: Side) -> list[Levels]:
+    counts = Counter[tuple[Side, str]]()
     for clips in parts:
         of_arrays = clips[clips["provenance"].str.contains('"value_range": {', regex=False)]
         for provenance, split in zip(of_arrays["provenance"], of_arrays["split"]):
-            own_side = "held_out" if (side, split) == ("training", "heldout") else side
-            counts[own_side, json.dumps(json.loads(provenance)["value_range"])] += 1
-    return [{"side": own_side, "n": count, **json.loads(text)} for (own_side, text), count in sorted(counts.items())]
+            row_side: Side = "held_out" if (side, split) == ("training", "heldout") else side
+            counts[row_side, json.dumps(json.loads(provenance)["value_range"])] += 1
+    return [json.loads(text) | {"side": row_side, "n": count} for (row_side, text), count in sorted(counts.items())]
 
 
-def ranges_sentence(ranges: Iterable[Mapping[str, Any]]) -> str:
+def ranges_sentence(ranges: Iterable[Levels]) -> str:
     """The entries of the key `levels` as one sentence."""
-    parts = [f"{some(found['n'], NOUNS[found['side']])} as {range_in_words(found)}" for found in ranges]
+    parts = [f"{some(levels['n'], NOUNS[levels['side']])} as {range_in_words(levels)}" for levels in ranges]
     return f"Read from arrays: {'; '.join(parts)} (levels)."

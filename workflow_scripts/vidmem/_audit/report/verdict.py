@@ -38,7 +38,7 @@ from .rate_tables import shares
 from .sample_quality import doubts_of, shared_matches
 from .summary import comparison_of, summary_lines
 from .unread_steps import unread_steps
-from .value_ranges import levels_key
+from .value_ranges import levels_of
 from .verdict_keys import review
 
 
@@ -106,7 +106,7 @@ def _add_names_and_origin(model: ModelVerdict, run: Results, name: str) -> None:
         model["names"] = names
     if why := _why_wrong(run, name):
         model["wrong_samples"] = f"Its samples are of an earlier version, and must be generated again: {why}."
-    if levels := levels_key(run, name).get("levels"):
+    if levels := levels_of(run, name):
         model["levels"] = levels
     if rank := _prompt_rank(run.settings["models"][name]):
         model["prompt_choice"] = {"rank": rank}

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator
 from pathlib import Path
-from typing import Any
+from typing import Any, Literal
 
 import pandas as pd
 
@@ -13,7 +13,7 @@ from ... import __version__
 from ..._audit.decide.results import Results
 from ..._audit.report.corpus_counts import counts_of
 from ..._audit.report.coverage import unread_keys, unsplit_sheets
-from ..._audit.report.phrases import unread_files, unsplit_files
+from ..._audit.report.phrases import sheets_in_words, unread_files
 from ..._base.clip_table import REFERENCE_SPLITS
 from ..._base.reasons import REASON_COLUMNS, Code, Reason, joined, reason_columns
 from ..._config.audit import Audit
@@ -95,7 +95,9 @@ def _about_corpus(run: Results, corpus: str) -> dict[str, Any]:
 def _not_read(run: Results, corpus: str, side: Side) -> Iterator[str]:
     """Yield the files that the numbers of a side leave out. Each may hold any number of images, so counts do not tell."""
     shards = run.clip_shards(f"corpus-{corpus}")
-    real = {"training": REFERENCE_SPLITS} | ({"held_out": ("heldout",)} if side.set == HELD_OUT else {})
+    real: dict[Literal["training", "held_out"], tuple[str, ...]] = {"training": REFERENCE_SPLITS}
+    if side.set == HELD_OUT:
+        real["held_out"] = ("heldout",)
     for name, splits in real.items():
         parts = shards.each("split", "provenance", *REASON_COLUMNS)
         if found := unread_keys(clips[clips["split"].isin(splits)] for clips in parts):
@@ -104,7 +106,7 @@ def _not_read(run: Results, corpus: str, side: Side) -> Iterator[str]:
         samples = run.clips(f"generated-{side.model}")
         if found := unread_keys([samples]):
             yield unread_files(found, "generated")
-        if sheets := unsplit_files({"generated": unsplit_sheets(samples)}):
+        if sheets := sheets_in_words(unsplit_sheets(samples)):
             yield f"{sheets} (--grid states rows and columns)"
 
 
