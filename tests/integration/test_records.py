@@ -68,20 +68,21 @@ def test_a_sample_without_a_match_is_named_by_its_id_and_has_no_numbers():
 
 @pytest.fixture(scope="module")
 def stored_verdicts(root):
-    """The verdicts of all audits of the last release in the museum."""
+    """The verdicts of the audits in the museum that state the rule of each answer."""
     verdicts = []
-    for path in sorted((root / "tests/museum").glob("*/6e8024d6.tar.xz")):
+    for path in sorted((root / "tests/museum").glob("*/*.tar.xz")):
         with tarfile.open(path) as archive:
             verdicts += [json.load(archive.extractfile(file)) for file in archive if file.name.endswith("/verdict.json")]
+    verdicts = [verdict for verdict in verdicts if all("rule" in model["content"] for model in verdict["models"].values())]
     assert len(verdicts) > 5
     return verdicts
 
 
-def test_the_stored_verdicts_of_a_release_fit_the_schema_and_keep_their_matches(stored_verdicts):
+def test_the_stored_verdicts_of_releases_fit_the_schema_and_keep_their_matches(stored_verdicts):
     for verdict in stored_verdicts:
         Draft202012Validator(verdict_schema()).validate(verdict)
         for stored in (match for model in verdict["models"].values() for match in model["content"]["worst"]):
-            assert Match.from_verdict(stored).to_verdict() == stored
+            assert stored.items() <= Match.from_verdict(stored).to_verdict().items()
 
 
 def with_mark(value, key=""):

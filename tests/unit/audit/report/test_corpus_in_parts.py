@@ -89,7 +89,7 @@ def test_a_cause_is_counted_across_shards(paths):
     counts = CorpusCounts(ClipShards(paths))
     assert counts.training == {"missing": 4, "ok": 30}
     lost = {"n": 4, "of": 34, "status": "missing", "cause": "error 36", "n_cause": 4, "file": "18.mp4"}
-    assert counts.unusable == {"training": lost, "held_out": {}}
+    assert counts.unusable == {"training": lost, "held_out": None}
 
 
 def test_a_file_counts_once_although_its_starts_lie_in_several_shards(paths):

@@ -24,7 +24,7 @@ CLIPS = clip_table(clip_row({"file": f"{n}\n.mp4"}, status=status, reason=reason
 def test_reasons_that_differ_in_their_numbers_are_one_cause():
     found = {"n": 6, "of": 8, "status": "undecodable", "cause": "12 of 16 frames are damaged", "n_cause": 3, "file": "5\n.mp4"}
     assert count_unusable(CLIPS) == count_unusable(CLIPS[::-1]) == found
-    assert count_unusable(CLIPS[:2]) == count_unusable(CLIPS[:0]) == {}
+    assert [count_unusable(CLIPS[:2]), count_unusable(CLIPS[:0])] == [None, None]
 
 
 def test_the_answer_names_the_cause_on_one_line():

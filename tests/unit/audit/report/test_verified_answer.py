@@ -92,8 +92,9 @@ def test_the_gate_fails_where_no_rise_could_show_unless_templates_explain_the_ba
     now, before = verdict(replayed=200, baseline=1.0), verdict(replayed=200, baseline=1.0)
     passes, text = gate(now, before)
     assert (passes, "the baseline is 100 %, so no increase could be detected" in text) == (False, True)
+    real = {"n": 100, "rate": 0.01, "low": 0.0, "high": 0.05}
     for made in (now, before):
-        made["models"]["m"]["content"] |= {"templates": {"replayed": []}, "per_sample": {"baseline": {"rate": 0.01}}}
+        made["models"]["m"]["content"] |= {"templates": {"replayed": []}, "per_sample": {"baseline": real}}
     assert gate(now, before)[0]
     now["models"]["m"]["content"]["templates"]["replayed"] = now["models"]["m"]["prompts"][:30]
     assert not gate(now, before)[0]

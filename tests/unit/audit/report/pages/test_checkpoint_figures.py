@@ -21,6 +21,7 @@ def sample(step, prompt="", similarity=0.2, copy=False, file="a.png"):
 def checkpoints_of(samples, chosen=None):
     return [
         {
+            "unit": "step",
             "step": step,
             "label": f"step {step}",
             "chosen": step == chosen,
