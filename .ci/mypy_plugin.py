@@ -5,7 +5,6 @@ key would silently count as absent.
 """
 
 from collections.abc import Callable
-from unittest.mock import patch
 
 from mypy.errorcodes import TYPEDDICT_ITEM
 from mypy.nodes import StrExpr
@@ -29,9 +28,10 @@ class KnownKeys(Plugin):
         def check(call: MethodContext) -> Type:
             record, key = get_proper_type(call.type), call.args[0][0]
             if isinstance(record, TypedDictType) and isinstance(key, StrExpr) and key.value not in record.items:
-                # mypy tries `in` with its errors silenced, so that it can fall back to iterating.
-                with patch.object(call.api.msg.errors, "_watchers", []):
-                    call.api.fail(f'The record has no key "{key.value}"', key, code=TYPEDDICT_ITEM)
+                errors = call.api.msg.errors
+                silencers, errors._watchers = errors._watchers, []  # mypy tries `in` with its errors silenced
+                call.api.fail(f'The record has no key "{key.value}"', key, code=TYPEDDICT_ITEM)
+                errors._watchers = silencers
             return usual(call) if usual else call.default_return_type
 
         return check

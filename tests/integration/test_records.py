@@ -17,6 +17,7 @@ from vidmem._audit.report.notes import notes_on
 from vidmem._audit.report.outcome import outcome_of
 from vidmem._audit.report.summary import summary_lines
 from vidmem._records.match import Match
+from vidmem._tools.gate.limits import why_incomplete
 from vidmem._tools.gate.table import gate_table
 from vidmem._workflow.record_reference import generated_files, verdict_schema
 
@@ -97,7 +98,8 @@ def with_mark(value, key=""):
 def what_follows_from(verdict):
     """The answers, the kinds of the notes, the pairs and headings of the summary, and the gate against the verdict itself."""
     models = list(verdict["models"].values())
-    gate = gate_table(verdict, verdict, {"limits": {"memorized_rate": 0.01}, "common": 0.9, "margin": 0.0}, 0.95)
+    before = None if any(why_incomplete(verdict, model) for model in models) else verdict  # the gate refuses such a one
+    gate = gate_table(verdict, before, {"limits": {"memorized_rate": 0.01}, "common": 0.9, "margin": 0.0}, 0.95)
     return (
         outcome_of(verdict["models"]),
         nothing_compared(verdict),
