@@ -232,7 +232,7 @@ def replayed(audits: list[str], metric: str) -> pd.Series:
             load_table(Path(results) / place) for place in (f"scores/generated-{name}.parquet", f"prompts/{name}.parquet")
         )
         verdicts = prompt_verdicts(clips, scores, metric, "any").set_index("prompt_id")
-        known = verdicts[(verdicts["n_ok"] > 0) & verdicts["defined"]]["memorised"].astype(bool)
+        known = verdicts[(verdicts["n_ok"] > 0) & verdicts["defined"]]["flagged"].astype(bool)
         found.append(known.set_axis(prompts.set_index("prompt_id")["prompt"].reindex(known.index)))
     return pd.concat(found).groupby(level=0).any() if found else pd.Series(dtype=bool)
 

@@ -12,6 +12,7 @@ from importlib.metadata import EntryPoint
 from inspect import signature
 from unittest import mock
 
+import pandas as pd
 import pytest
 from PIL import Image
 
@@ -153,3 +154,16 @@ def test_a_former_module_runs_as_a_program(root, tmp_path):
 def test_former_modules_of_the_light_install_need_no_torch(root):
     modules = "vidmem.features.metrics, vidmem.base.devices, vidmem.corpus.reading, vidmem.models.families.records"
     assert run_python(root, "-c", f"import sys, {modules}; print('torch' in sys.modules)") == "False\n"
+
+
+def test_released_tables_of_prompts_call_a_flag_memorised():
+    from vidmem.detection.evaluation import metric_case
+    from vidmem.scoring.scores import prompt_verdicts
+
+    clips = pd.DataFrame(
+        {"clip_id": ["a", "b"], "prompt_id": ["p", "q"], "target": "", "split": "", "copies": 1, "status": "ok"}
+    )
+    scores = clips.assign(metric="gsscd", value=[0.9, 0.1], verdict=[True, False], natural="")
+    verdicts = prompt_verdicts(clips, scores, "gsscd", "any")
+    assert verdicts["memorised"].tolist() == [True, False]
+    assert metric_case(verdicts).labels.to_dict() == {"p": True, "q": False}

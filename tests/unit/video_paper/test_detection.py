@@ -51,7 +51,7 @@ def test_planted_cases_keep_kinds_and_counts_apart():
 
 def test_metric_case_leaves_out_what_could_not_be_scored():
     verdicts = pd.DataFrame({"prompt_id": list("abcd"), "n_ok": [1, 1, 0, 1], "defined": [True, True, True, False],
-                             "memorised": [True, False, False, False]})  # fmt: skip
+                             "flagged": [True, False, False, False]})  # fmt: skip
     assert metric_case(verdicts).labels.to_dict() == {"a": True, "b": False}
 
 

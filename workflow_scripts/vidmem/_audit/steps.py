@@ -1,7 +1,8 @@
 """An audit in five steps: extract, search, verify, calibrate, decide.
 
-Each step is a function in the module of its name. The first four take and return the records of records.py. `decide` reads
-what they have saved, and makes the table of findings. _audit/decide/rules.py then turns that table into the answer on a model.
+Each step is a function in the module of its name in pipeline/. The first four take and return the records of
+pipeline/records.py. `decide` reads what they have saved, and makes the table of findings. decide/rules.py then turns that
+table into the answer on a model.
 
 `audit` runs the steps in one process, for `scan`. The workflow's rules run the same functions shard by shard.
 `compare`, `find` and `watch` run those that they need.

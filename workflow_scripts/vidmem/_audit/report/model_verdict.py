@@ -376,7 +376,7 @@ def _flagged_by_score(kind: Kind, results: ModelResults, scores: pd.DataFrame) -
     """Id of each prompt that reaches the threshold -> its best score."""
     rule = VerdictRule.of(results.config[kind])
     verdicts = prompt_verdicts(results.clips, scores, rule.metric, rule.samples)
-    flagged = verdicts[verdicts["memorised"].astype(bool)]
+    flagged = verdicts[verdicts["flagged"].astype(bool)]
     return dict(zip(flagged["prompt_id"], map(keys.number, flagged["value"])))
 
 

@@ -106,9 +106,9 @@ def _memorization_row(
     for name, table in ((kind, own[kind]) for kind in kinds):
         scored = int(table["value"].notna().sum())
         defined = bool(table["defined"].any()) and scored > 0
-        row |= share_columns(name, int(table["memorised"].sum()), total, defined, interval) | {f"{name}_scored": scored}
-    row["motion_share_unfiltered"] = float(plain["memorised"].mean()) if plain["defined"].any() else np.nan
-    row["content_share_images"] = float(own["images"]["memorised"].mean()) if content["defined"].any() else np.nan
+        row |= share_columns(name, int(table["flagged"].sum()), total, defined, interval) | {f"{name}_scored": scored}
+    row["motion_share_unfiltered"] = float(plain["flagged"].mean()) if plain["defined"].any() else np.nan
+    row["content_share_images"] = float(own["images"]["flagged"].mean()) if content["defined"].any() else np.nan
     return row | {
         "mean_top_gsscd": float(own["gsscd"]["value"].mean()),
         "mean_top_ofs": float(own["ofs"]["value"].mean()),
@@ -163,7 +163,7 @@ def copies_rows(
     rows = []
     for kind, table in (("video", videos), ("image", verdicts[verdicts["split"] == "image"])):
         for copies, group in table.groupby("copies", sort=True):
-            found = int(group["memorised"].sum())
+            found = int(group["flagged"].sum())
             share = interval.share(found, len(group))
             row = {"model": model, "data": kind, "copies": int(copies), "n": len(group)}
             row |= {"content_share": share.value, "low": share.low, "high": share.high}

@@ -212,7 +212,7 @@ def prompt_verdicts(clips: pd.DataFrame, scores: pd.DataFrame, metric: str, samp
 
     Returns:
         One row for each prompt: prompt_id, target, split, copies, n_samples, n_ok (usable samples), value (best score of the
-        samples), defined (whether some sample has a score), memorised, share (of the samples that are memorised).
+        samples), defined (whether some sample has a score), flagged, share (of the samples that are flagged).
 
     Raises:
         VidmemError: another value of `samples`.
@@ -245,7 +245,7 @@ def prompt_verdicts(clips: pd.DataFrame, scores: pd.DataFrame, metric: str, samp
             "n_ok": n_ok,
             "value": best,
             "defined": count(of_samples(is_defined(scores["natural"]), False)) > 0,
-            "memorised": (n_found >= needed) & (n_ok > 0),
+            "flagged": (n_found >= needed) & (n_ok > 0),
             "share": n_found / n_samples,
         }
     )

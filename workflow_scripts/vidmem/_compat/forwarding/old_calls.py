@@ -16,7 +16,7 @@ from types import SimpleNamespace
 from typing import Any, NamedTuple
 
 from ...errors import ClipError
-from . import script_names
+from . import old_flags, script_names
 from .script_names import with_ratio
 
 
@@ -325,6 +325,7 @@ VALUES: dict[str, Callable[[Any], Any]] = {
 
 CALLS: dict[str, Callable[..., Any]] = {
     **script_names.CALLS,
+    **old_flags.CALLS,
     "approximate.motion_candidates": lambda index, queries, references, motion, search: ...,
     "approximate.motion_sample": lambda references, most, seed, motion, grid: ...,
     "approximate.motion_vectors": lambda features, clip_ids, number, motion, grid: ...,
@@ -355,7 +356,6 @@ CALLS: dict[str, Callable[..., Any]] = {
         now.prompt_magnitudes(guidance, samples, steps, generations)
     ),
     "detection_plots.detection_roc": lambda now, panels, left_out=None: now.detection_roc(panels),
-    "detection_plots.magnitude_steps": lambda now, table, left_out=None: now.magnitude_steps(table),
     "detectors.load_detector": lambda path, quantity="content": ...,
     "elsewhere.Made": lambda now, item, prompt_id, target, seed, noted, where: now.Made(
         item, "", prompt_id, target, seed, noted, where

@@ -108,7 +108,7 @@ def mitigation_row(
 
 def _change(rule: VerdictRule, before: Side, after: Side) -> float:
     """p value that the prompts replay as often after as before, by McNemar's test of the same prompts."""
-    first, second = (prompt_verdicts(side.clips, side.scores, rule.metric, rule.samples).set_index("prompt_id")["memorised"]
+    first, second = (prompt_verdicts(side.clips, side.scores, rule.metric, rule.samples).set_index("prompt_id")["flagged"]
                      for side in (before, after))  # fmt: skip
     second = second.reindex(first.index, fill_value=False)
     return mcnemar(int((second & ~first).sum()), int((first & ~second).sum()))
@@ -116,7 +116,7 @@ def _change(rule: VerdictRule, before: Side, after: Side) -> float:
 
 def _shares(kind: str, rule: VerdictRule, side: Side, interval: IntervalRule) -> dict:
     verdicts = prompt_verdicts(side.clips, side.scores, rule.metric, rule.samples)
-    found, defined = int(verdicts["memorised"].sum()), bool(verdicts["defined"].any())
+    found, defined = int(verdicts["flagged"].sum()), bool(verdicts["defined"].any())
     return share_columns(kind, found, len(verdicts), defined, interval)
 
 

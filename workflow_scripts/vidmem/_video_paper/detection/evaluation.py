@@ -84,7 +84,7 @@ def metric_case(verdicts: pd.DataFrame) -> Case:
         verdicts: table that prompt_verdicts returns.
     """
     known = verdicts[(verdicts["n_ok"] > 0) & verdicts["defined"]].set_index("prompt_id")
-    return Case("metric", "any", "any", known["memorised"].astype(bool))
+    return Case("metric", "any", "any", known["flagged"].astype(bool))
 
 
 def step_values(guidance: pd.DataFrame, over_frames: str) -> pd.Series:

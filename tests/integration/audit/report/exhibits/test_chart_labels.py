@@ -45,7 +45,7 @@ CHARTS = {
         table("value", metric=["GSSCD"], group=[f"{name}:\nsplit {n}" for name in MODELS for n in range(3)]), {"GSSCD": [0.5]}
     ),
     "magnitudes": lambda: magnitude_steps(
-        table("value", model=MODELS[:2], quantity=["content", "motion"], step=range(5), memorised=[True, False])
+        table("value", model=MODELS[:2], quantity=["content", "motion"], step=range(5), flagged=[True, False])
     ),
     "copies": lambda: copies_figure(table(RATES, model=MODELS, data=["video", "image"], copies=[0, 4], n=[5])),
     "training": lambda: training_figure(

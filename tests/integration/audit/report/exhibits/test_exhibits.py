@@ -49,12 +49,12 @@ def verdict_inputs():
 def test_failed_samples_stay_in_the_denominator():
     clips, scores = verdict_inputs()
     anyone = prompt_verdicts(clips, scores, "gsscd", "any").set_index("prompt_id")
-    assert anyone["memorised"].to_dict() == {"p1": True, "p2": False, "p3": False}
+    assert anyone["flagged"].to_dict() == {"p1": True, "p2": False, "p3": False}
     assert anyone["n_ok"].to_dict() == {"p1": 2, "p2": 1, "p3": 0}
     assert anyone["share"].to_dict() == {"p1": 0.5, "p2": 0.0, "p3": 0.0}
     assert anyone["defined"].to_dict() == {"p1": True, "p2": True, "p3": False}
     every = prompt_verdicts(clips, scores, "gsscd", "every").set_index("prompt_id")
-    assert not every["memorised"].any()
+    assert not every["flagged"].any()
 
 
 @pytest.mark.parametrize(

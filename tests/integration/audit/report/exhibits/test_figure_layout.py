@@ -163,7 +163,7 @@ def test_a_case_of_one_class_keeps_its_place():
 
 
 def test_magnitudes_of_one_class_are_drawn_alone():
-    table = pd.DataFrame({"model": "m", "quantity": "content", "step": [0, 1], "memorised": False, "value": [1.0, 2.0]})
+    table = pd.DataFrame({"model": "m", "quantity": "content", "step": [0, 1], "flagged": False, "value": [1.0, 2.0]})
     figure = magnitude_steps(table)
     assert [text.get_text() for text in figure.axes[1].texts] == ["no motion magnitude was recorded"]
     plt.close(figure)

@@ -141,8 +141,8 @@ def test_figure_7_draws_the_roc_curve():
 
 
 def test_figure_8_draws_the_median_of_each_step():
-    memorized = pd.DataFrame({"step": [0, 0, 0, 1, 1, 1], "value": [4.0, 5, 9, 1, 2, 9], "memorised": True})
-    others = pd.DataFrame({"step": [0, 1], "value": [1.0, 3], "memorised": False})
+    memorized = pd.DataFrame({"step": [0, 0, 0, 1, 1, 1], "value": [4.0, 5, 9, 1, 2, 9], "flagged": True})
+    others = pd.DataFrame({"step": [0, 1], "value": [1.0, 3], "flagged": False})
     figure = magnitude_steps(pd.concat([memorized, others]).assign(model="m", quantity="content"))
     assert curves(figure.axes[0]) == [[[1, 5], [2, 2]], [[1, 1], [2, 3]]]
 

@@ -72,10 +72,10 @@ def along_steps(run: Run, name: str, model: ModelGuidance) -> pd.DataFrame:
     """Guidance magnitudes of a model as magnitude_steps draws them."""
     bands = []
     for kind, verdicts in verdicts_of(run, model).items():
-        memorised = metric_case(verdicts).labels
-        chosen = model.guidance[(model.guidance["quantity"] == kind) & model.guidance["prompt_id"].isin(memorised.index)]
+        flagged = metric_case(verdicts).labels
+        chosen = model.guidance[(model.guidance["quantity"] == kind) & model.guidance["prompt_id"].isin(flagged.index)]
         values = step_values(chosen, DETECTORS[kind].over_frames).reset_index()
-        bands.append(values.assign(memorised=values["prompt_id"].map(memorised).astype(bool)))
+        bands.append(values.assign(flagged=values["prompt_id"].map(flagged).astype(bool)))
     return pd.concat(bands, ignore_index=True).assign(model=plain_text(run.models[name]["label"], 40, 1))
 
 
@@ -204,10 +204,10 @@ def detection_roc(panels: list[dict]) -> plt.Figure:
 
 
 def magnitude_steps(table: pd.DataFrame) -> plt.Figure:
-    """Content and motion magnitude along the denoising steps: medians and quartiles of memorised and other prompts.
+    """Content and motion magnitude along the denoising steps: medians and quartiles of flagged and other prompts.
 
     Args:
-        table: model, quantity ('content' or 'motion'), step, memorised, value (maximum over the frames of a sample).
+        table: model, quantity ('content' or 'motion'), step, flagged, value (maximum over the frames of a sample).
     """
     with plt.rc_context(STYLE):
         if not len(table):
@@ -220,8 +220,8 @@ def magnitude_steps(table: pd.DataFrame) -> plt.Figure:
                 if not len(own):
                     say_nothing(axis, f"no {quantity} magnitude was recorded")
                     continue
-                for memorised, colour in ((True, MEMBER), (False, HELDOUT)):
-                    _band(axis, own[own["memorised"] == memorised], colour, "flagged" if memorised else "other")
+                for flagged, colour in ((True, MEMBER), (False, HELDOUT)):
+                    _band(axis, own[own["flagged"] == flagged], colour, "flagged" if flagged else "other")
                 axis.set(title=f"{model}, by {quantity}", xlabel="denoising step")
                 axis.set_ylabel(f"{quantity} magnitude\n(median and quartiles)")
                 axis.xaxis.set_major_locator(MaxNLocator(integer=True))
