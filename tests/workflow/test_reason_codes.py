@@ -13,7 +13,7 @@ import many_reasons
 from many_reasons import MARK, outcomes, write_folders
 from museum.make import MUSEUM, releases_in
 from vidmem._base.reasons import Code, is_mainly, reasons_in
-from vidmem._base.store import load_table
+from vidmem._base.store import load_table, load_tables
 from vidmem._compat.reason_codes import with_clip_codes, with_item_codes, with_pair_codes
 from vidmem._tools.duplicates.answer import answer_of
 from vidmem._tools.duplicates.files import load_duplicates
@@ -112,12 +112,12 @@ def unpack_tables(kind, release, folder):
         archive.extractall(folder, tables, filter="data")
 
 
-@pytest.mark.parametrize("kind", ["audits", "folders", "arrays", "parts"])
-def test_clip_tables_of_releases_get_codes_when_they_are_loaded(kind, tmp_path):
+@pytest.mark.parametrize(("kind", "code"), [("audits", Code.OTHER), ("pairs", Code.NO_FILE), ("parts", Code.NO_FILE)])
+def test_clip_tables_of_releases_get_codes_when_they_are_loaded(kind, code, tmp_path):
     for release in releases_in(kind):
         unpack_tables(kind, release, tmp_path / release)
     paths = sorted(tmp_path.rglob("*.clips.parquet"))
-    assert paths
+    assert {*load_tables(paths)["reason_code"]} == {"", code}
     for path in paths:
         stored, clips = pd.read_parquet(path), load_table(path)
         assert "reason_code" not in stored

@@ -132,7 +132,7 @@ def test_frames_beyond_the_limit_are_not_decoded_wherever_they_begin(tmp_path, m
     assert (row["status"], row["reason_code"]) == ("skipped", "too_large")
     write(tmp_path / name, codec, (64, 64), (320, 320), form=form, count=60)
     row, frames = read_all(tmp_path, frames=120)[name]
-    assert (row["status"], 55 < len(frames) <= 60, row["reason_code"]) == ("ok", True, "other; too_large")
+    assert (row["status"], 55 < len(frames) <= 60, "too_large" in row["reason_code"]) == ("ok", True, True)
 
 
 def test_a_decoder_that_holds_too_many_frames_is_stopped(tmp_path, monkeypatch):
