@@ -9,6 +9,7 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Callable, Collection
+from functools import lru_cache
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
@@ -16,6 +17,8 @@ if TYPE_CHECKING:
 
 CODE_COLUMNS = frozenset({"reason_code", "reason_detail"})
 """The columns that the clip tables of those releases lack."""
+KEPT_TEXTS = 2**16
+"""Reasons whose codes a process remembers. A report loads each shard several times, and shards share most reasons."""
 _UNREAD = "not read, and it may hold images or videos"
 _BEGINNINGS = {
     "unread": _UNREAD,
@@ -48,7 +51,7 @@ _PARTS = {
     "unknown_summary": "a record of an event file that is damaged, or no image summary",
     "blank": "every frame is ",
     "noise": "(?<=every frame is )noise",
-    "damaged_frames": r"(?:\d+ of \d+|\S+ s of its) frames are damaged",
+    "damaged_frames": r"(?:\d+ of \d+|[\d.]+ s of its) frames are damaged",
     "animation": "an animated image: read as a video",
     "read_as_still": r"(?:first of \d+ )?frames: read as a still",
     "further_images": "only the first of its images is compared: save each as a file",
@@ -67,17 +70,18 @@ _DETAILS = {
     "lost_caption": "(?:^|; )no (?:caption|prompt): ([^;]*)",
 }
 """Code -> pattern whose group is its detail."""
+_Wordings = tuple[tuple[str, re.Pattern[str]], ...]
+"""Codes, each with the pattern of its words."""
 
 
-def _any_of(patterns: dict[str, str]) -> re.Pattern[str]:
-    """A pattern with a group for each code, which bears the name of that code."""
-    return re.compile("|".join(f"(?P<{code}>{pattern})" for code, pattern in patterns.items()))
+def _compiled(patterns: dict[str, str]) -> _Wordings:
+    return tuple((code, re.compile(pattern)) for code, pattern in patterns.items())
 
 
-_OF_CLIPS = _any_of({code: f"^(?:{pattern})" for code, pattern in _BEGINNINGS.items()} | _PARTS)
-_OF_ITEMS = _any_of({"leak": "^a leak", "not_compared": "(?:^|(?<=; ))(?:not|only partly) compared: "})
-_OF_PAIRS = _any_of(
-    {"both_stay": "^both stay: ", "overruled": "^a person decided: .*, not ", "confirmed": "^a person decided: "}
+_OF_CLIPS = _compiled({code: f"^(?:{pattern})" for code, pattern in _BEGINNINGS.items()} | _PARTS)
+_OF_ITEMS = _compiled({"leak": "^a leak", "not_compared": "(?:^|(?<=; ))(?:not|only partly) compared: "})
+_OF_PAIRS = _compiled(
+    {"both_stay": "^both stay: ", "overruled": "^a person decided: .*, not ", "confirmed": "^a person decided: (?!.*, not )"}
 )
 
 
@@ -88,11 +92,17 @@ def lacks_clip_codes(columns: Collection[str]) -> bool:
 
 def with_clip_codes(clips: pd.DataFrame) -> pd.DataFrame:
     """A clip table of an earlier release, with the columns `reason_code` and `reason_detail`."""
-    codes = {text: _codes_in(text, _OF_CLIPS) for text in clips["reason"].unique()}
     return clips.assign(
-        reason_code=_of_each_reason(clips, lambda text: "; ".join(codes[text])),
-        reason_detail=_of_each_reason(clips, lambda text: _details_in(text, codes[text])),
+        reason_code=_of_each_reason(clips, lambda text: _cells_of_clip(text)[0]),
+        reason_detail=_of_each_reason(clips, lambda text: _cells_of_clip(text)[1]),
     )
+
+
+@lru_cache(KEPT_TEXTS)
+def _cells_of_clip(text: str) -> tuple[str, str]:
+    """The codes and the details of a clip's reason, as a clip table stores them."""
+    codes = _codes_in(text, _OF_CLIPS)
+    return "; ".join(codes), _details_in(text, codes)
 
 
 def with_item_codes(items: pd.DataFrame) -> pd.DataFrame:
@@ -105,7 +115,7 @@ def with_pair_codes(pairs: pd.DataFrame) -> pd.DataFrame:
     return _with_codes(pairs, _OF_PAIRS)
 
 
-def _with_codes(table: pd.DataFrame, wordings: re.Pattern[str]) -> pd.DataFrame:
+def _with_codes(table: pd.DataFrame, wordings: _Wordings) -> pd.DataFrame:
     if "reason_code" in table:
         return table
     return table.assign(reason_code=_of_each_reason(table, lambda text: "; ".join(_codes_in(text, wordings))))
@@ -113,14 +123,14 @@ def _with_codes(table: pd.DataFrame, wordings: re.Pattern[str]) -> pd.DataFrame:
 
 def _of_each_reason(table: pd.DataFrame, derive: Callable[[str], str]) -> pd.Series:
     """A column that follows from the reasons. Most rows share theirs with others, and each different text is read once."""
-    return table["reason"].map({text: derive(text) for text in table["reason"].unique()}).astype("str")
+    return table["reason"].map({text: derive(text) for text in table["reason"].unique().tolist()}).astype("str")
 
 
-def _codes_in(text: str, wordings: re.Pattern[str]) -> list[str]:
+def _codes_in(text: str, wordings: _Wordings) -> list[str]:
     """The codes in the order of the text. The first is 'other' if the text begins with words that have no code."""
-    matches = [*wordings.finditer(text)]
-    codes = [*dict.fromkeys(str(match.lastgroup) for match in matches)]
-    begins_with_code = bool(matches) and matches[0].start() == 0
+    starts = {code: match.start() for code, pattern in wordings if (match := pattern.search(text))}
+    codes = sorted(starts, key=starts.__getitem__)
+    begins_with_code = 0 in starts.values()
     return codes if begins_with_code or not text else ["other", *codes]
 
 
