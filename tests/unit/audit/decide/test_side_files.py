@@ -8,11 +8,13 @@ from vidmem._audit.decide import baseline
 from vidmem._audit.report.corpus_counts import CorpusCounts
 from vidmem._base.clip_shards import ClipShards
 from vidmem._base.clip_table import clip_row, clip_table
-from vidmem._datasets.items.roles import BY_PROBLEM
+from vidmem._base.reasons import Reason
+from vidmem._datasets.items.roles import SIDE_FILES
 
 
 def shards_of(split):
-    rows = [("read", "ok", ""), ("broken", "undecodable", "damaged"), *((why, "skipped", why) for why in BY_PROBLEM)]
+    rows = [("read", "ok", ""), ("broken", "undecodable", "damaged")]
+    rows += [(str(code), "skipped", Reason(code, "no item")) for code in SIDE_FILES]
     return ClipShards.of(
         clip_table(clip_row({}, clip_id=name, split=split, copies=1, status=status, reason=why) for name, status, why in rows)
     )

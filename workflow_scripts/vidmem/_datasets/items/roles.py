@@ -9,7 +9,7 @@ from collections.abc import Collection
 from enum import StrEnum
 from typing import NamedTuple
 
-from ..._base.reasons import Code, Reason, code_of, has_code
+from ..._base.reasons import Code, Reason, code_of, codes_of, has_code
 from .item import without_heading
 
 NO_FOOTAGE = Reason(Code.NO_FOOTAGE, "not one of")
@@ -76,25 +76,22 @@ def _left_out(role: Role, code: Code, words: str, option: str = "--include", is_
     return Explanation(role, Reason(code, words), option, is_named)
 
 
-BY_PROBLEM = {
-    REAL_BESIDE_SAMPLES: _left_out(Role.REAL, Code.REAL_BESIDE_SAMPLES, "named as real data"),
-    SAVED_INPUT: _left_out(Role.REAL, Code.SAVED_INPUT, "saved by a trainer as its input"),
-    GIVEN: _left_out(Role.GIVEN, Code.GIVEN, "the input of a sample"),
-    PREVIEW: _left_out(Role.SECOND_FORM, Code.PREVIEW, "a frame of the video of the same name", is_named=False),
-    STORED_TWICE: _left_out(Role.SECOND_FORM, Code.STORED_TWICE, "the same pixels as other items", is_named=False),
-    SECOND_FORM: _left_out(
-        Role.SECOND_FORM, Code.SECOND_FORM, "another sample again: in a grid, rescaled, interpolated or in part"
-    ),
-    LEFTOVER: _left_out(Role.SECOND_FORM, Code.LEFTOVER, "left behind by LeRobot when it saved an episode", is_named=False),
-    SAMPLES_BESIDE_REAL: _left_out(Role.OTHER_DATA, Code.SAMPLES_BESIDE_REAL, "named as samples"),
-    TRAINING_BESIDE_TEST: _left_out(Role.OTHER_DATA, Code.TRAINING_BESIDE_TEST, "named as training data"),
-    HIDDEN: _left_out(Role.OTHER_DATA, Code.HIDDEN, "hidden"),
-    MASK: _left_out(Role.OTHER_DATA, Code.MASK, "named as a mask, and with few colours"),
-    **dict.fromkeys(
-        (NO_FOOTAGE, FORKED), _left_out(Role.OTHER_DATA, Code.NO_FOOTAGE, "no images or videos", "", is_named=False)
-    ),
-}
-_BY_CODE = {problem.codes[0]: explanation for problem, explanation in BY_PROBLEM.items()}
+_NO_FOOTAGE = _left_out(Role.OTHER_DATA, Code.NO_FOOTAGE, "no images or videos", "", is_named=False)
+_LEFT_OUT = (
+    _left_out(Role.REAL, Code.REAL_BESIDE_SAMPLES, "named as real data"),
+    _left_out(Role.REAL, Code.SAVED_INPUT, "saved by a trainer as its input"),
+    _left_out(Role.GIVEN, Code.GIVEN, "the input of a sample"),
+    _left_out(Role.SECOND_FORM, Code.PREVIEW, "a frame of the video of the same name", is_named=False),
+    _left_out(Role.SECOND_FORM, Code.STORED_TWICE, "the same pixels as other items", is_named=False),
+    _left_out(Role.SECOND_FORM, Code.SECOND_FORM, "another sample again: in a grid, rescaled, interpolated or in part"),
+    _left_out(Role.SECOND_FORM, Code.LEFTOVER, "left behind by LeRobot when it saved an episode", is_named=False),
+    _left_out(Role.OTHER_DATA, Code.SAMPLES_BESIDE_REAL, "named as samples"),
+    _left_out(Role.OTHER_DATA, Code.TRAINING_BESIDE_TEST, "named as training data"),
+    _left_out(Role.OTHER_DATA, Code.HIDDEN, "hidden"),
+    _left_out(Role.OTHER_DATA, Code.MASK, "named as a mask, and with few colours"),
+    _NO_FOOTAGE,
+)
+_BY_CODE = {codes_of(explanation.words)[0]: explanation for explanation in _LEFT_OUT} | {Code.FILE_ATTRIBUTES: _NO_FOOTAGE}
 SIDE_FILES = tuple(_BY_CODE)
 """The codes of entries that count neither as items nor against coverage."""
 OTHER_SIDE = Code.REAL_BESIDE_SAMPLES, Code.SAMPLES_BESIDE_REAL, Code.TRAINING_BESIDE_TEST
