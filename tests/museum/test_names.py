@@ -78,6 +78,7 @@ FOUND = {
 }
 """Calls whose open default is now found in the file: it is the former one wherever the file has it."""
 NAMESAKES = {
+    ("region_sentence", "old_summary"),
     ("COLUMNS", "calibration"),
     ("COLUMNS", "listing"),
     ("COLUMNS", "validation"),

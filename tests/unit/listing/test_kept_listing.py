@@ -4,6 +4,7 @@ import os
 
 import pytest
 
+from vidmem._datasets.listing_calls import find_items
 from vidmem._listing import corpus as listing
 from vidmem._listing import kept_listing
 from vidmem._listing.corpus import digest_shards, list_corpus
@@ -84,8 +85,8 @@ def test_digests_that_a_full_disk_cut_off_are_made_again(tmp_path, sources):
 
 def test_items_are_found_in_the_kept_shards_in_the_order_of_the_lists(tmp_path, sources, monkeypatch):
     ids = ["unknown", *(item.clip_id for _, item in list_corpus(sources)[::3])]
-    expected = listing.find_items(sources, ids)
+    expected = find_items(sources, ids)
     monkeypatch.setenv(KEPT_LISTS, str(tmp_path / "lists"))
     KeptListing(tmp_path / "lists/corpus", sources, SHARDS).digests()
     monkeypatch.setattr(listing, "each_item", None)
-    assert listing.find_items(sources, ids) == expected
+    assert find_items(sources, ids) == expected

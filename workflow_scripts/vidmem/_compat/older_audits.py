@@ -27,8 +27,6 @@ LISTED_MATCHES = 10
 """Matches that a released verdict lists."""
 CALIBRATED = ["threshold", "uncalibrated.n", "uncalibrated.needs"]
 """Parts of a calibrated definition that follow from the clips that were read."""
-NOTED = ("frames: read as a still", "transparent parts: read with the colours")
-"""Parts of the reasons that releases gave the clips which they may have misread."""
 DEEP, DARK = (".png", ".tif", ".tiff", ".pgm", ".ppm", ".pnm", ".jp2", ".j2k"), 4.2
 """Endings of images that may have 16 bits, and the most bits of information that releases kept of a small range."""
 MATROSKA = (".webm", ".mkv")

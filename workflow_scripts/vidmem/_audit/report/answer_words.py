@@ -15,18 +15,10 @@ from ..._records.answer import Definition, KindVerdict
 from ..._records.coverage import Coverage
 from ..._records.values import AnswerWord, Kind
 from ..._records.verdict import ModelVerdict
+from ..decide import rules
 from ..decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, WORDS, cause_of
 from ..decide.evidence import MEMORIZED
 from ..decide.recall import Recall
-from ..decide.rules import (
-    OWN_PROMPTS,
-    Answer,
-    broken_samples,
-    motion_of_doubtful_copies,
-    too_much_missing,
-    unread_data,
-    unsplit_sheets,
-)
 from ..search.motion_rivals import LARGE_CORPUS
 from .notes import SAMPLE_LISTS, n_listed
 from .outcome import leading_answer, n_copies
@@ -43,14 +35,16 @@ BENCHMARK_METRIC = "cofs"
 AMONG_FEW = "Expect it to miss about a third of the motions that a model copies."
 AMONG_MANY = "Among this many training videos, expect it to miss about half of the motions that a model copies."
 """The recall of that metric, which docs/reference/methods/motion.md measures."""
-_ABOUT_THE_DATA = [rule.__name__ for rule in (too_much_missing, broken_samples, unread_data, unsplit_sheets)]
+_ABOUT_THE_DATA = [
+    rule.__name__ for rule in (rules.too_much_missing, rules.broken_samples, rules.unread_data, rules.unsplit_sheets)
+]
 """The rules whose grounds lie in the data, and so are the same by every kind."""
 
 
 # What a verdict stores.
 
 
-def stored_reason(answer: Answer, definition: Definition, coverage: Coverage | None) -> str:
+def stored_reason(answer: rules.Answer, definition: Definition, coverage: Coverage | None) -> str:
     """The key `reason` of an answer: its grounds, and what was not searched, as a part of a sentence."""
     parts = [answer.grounds.reason]
     if coverage and answer.word != UNDEFINED:
@@ -62,7 +56,7 @@ def stored_reason(answer: Answer, definition: Definition, coverage: Coverage | N
     return "; ".join(filter(None, parts))
 
 
-def stored_text(answer: Answer, definition: Definition, coverage: Coverage | None, recall_text: str) -> str:
+def stored_text(answer: rules.Answer, definition: Definition, coverage: Coverage | None, recall_text: str) -> str:
     """The key `text` of an answer: its grounds in sentences, and then what limits it. `recall_text` may be ''."""
     text = sentence(answer.grounds.reason)
     if coverage and "part" in coverage and answer.word != UNDEFINED:
@@ -143,7 +137,7 @@ def remarks(model: ModelVerdict, kinds: Sequence[Kind]) -> Iterator[str]:
         if not is_said and (kind == REGIONS or model[kind]["answer"] == INCONCLUSIVE or not model["n_ok"]):
             yield _further_answer(kind, model[kind])
     if content["answer"] == NO_EVIDENCE and has_code(reason_of_answer(content), Code.OWN_PROMPTS):
-        yield sentence(OWN_PROMPTS)
+        yield sentence(rules.OWN_PROMPTS)
     if content["answer"] != REPLAYS and any(n_listed([model], key) for key in SAMPLE_LISTS):
         yield "Some samples may be memorized. The report names them for review."
 
@@ -198,7 +192,9 @@ def _includes_motion(model: ModelVerdict, kinds: Sequence[Kind]) -> bool:
 def _is_inconclusive_alike(by_kind: KindVerdict, leading: KindVerdict) -> bool:
     """Whether two answers are inconclusive for one reason, so that the first adds nothing to the leading one."""
     rule = by_kind.get("rule")
-    is_for_one_reason = rule == motion_of_doubtful_copies.__name__ or (rule in _ABOUT_THE_DATA and rule == leading.get("rule"))
+    is_for_one_reason = rule == rules.motion_of_doubtful_copies.__name__ or (
+        rule in _ABOUT_THE_DATA and rule == leading.get("rule")
+    )
     return by_kind["answer"] == leading["answer"] == INCONCLUSIVE and is_for_one_reason
 
 

@@ -10,6 +10,7 @@ NAMES: dict[str, dict[str, str]] = {
 
 PARAMETERS: dict[str, dict[str, dict[str, str]]] = {
     "analysis.gate": {"gate_text": {"_models": "models"}},
+    "analysis.summary": {"ends": {"found": "rate"}},
     "base.script_forks": {"ScriptForks.started": {"_draws": "draws"}},
     "corpus._captions": {"FolderCaptions.__init__": {"_tree": "tree", "_keys": "keys"}},
     "corpus.decode": {"read_image": {"_look": "look"}, "read_windows": {"_look": "look"}},
