@@ -2,6 +2,7 @@
 
 import io
 import re
+from dataclasses import replace
 
 import numpy as np
 import pandas as pd
@@ -9,9 +10,10 @@ import pytest
 
 from vidmem._audit.report.clip_rows import COLUMNS
 from vidmem._audit.report.exhibits.playable_clips import write_mp4
-from vidmem._audit.report.pages.page_rows import clip_records, clips_of_models
+from vidmem._audit.report.pages.page_rows import PagePair, SampleRow, clips_of_models, rows_of_items
 from vidmem._audit.report.pages.rendering import data_address, render_page
 from vidmem._audit.report.summary import chance_of
+from vidmem._records.match import Match
 
 HOSTILE = "</script><img src=x onerror=\"document.title='owned'\"><script>document.title='owned'</script>"
 KIND = {
@@ -51,16 +53,14 @@ def clip(number):
 
 
 def row(number):
-    match = {
-        "score": round(1 - number / 100, 3),
-        "match": f"t{number % 7}",
-        "verdict": number < 30,
-        "view": "",
-        "frames": [1, 2],
-    }
-    return {"model": "m" if number % 2 else "n", "id": f"g{number}", "prompt": HOSTILE if number == 5 else f"prompt {number}",
-            "file": f"out/{number}.mp4", "split": "heldout" if number == 8 else "member", "reason": "", "content": match,
-            "motion": None if number % 10 == 0 else match | {"score": 0.1, "verdict": number in (1, 2, 40, 41)}}  # fmt: skip
+    model, sample = "m" if number % 2 else "n", f"g{number}"
+    content = Match(model=model, sample=sample, source=f"t{number % 7}", kind="content", counted=True, tested=True, speed=1.0,
+                    score=1 - number / 100, flagged=number < 30)  # fmt: skip
+    motion = replace(content, kind="motion", score=0.1, flagged=number in (1, 2, 40, 41))
+    counted = {match.kind: PagePair(match, [match]) for match in ((content,) if number % 10 == 0 else (content, motion))}
+    return SampleRow(model=model, sample=sample, prompt=HOSTILE if number == 5 else f"prompt {number}",
+                     name="", reason="", counted=counted,
+                     sample_file=f"out/{number}.mp4", split="heldout" if number == 8 else "member")  # fmt: skip
 
 
 def video():
@@ -71,7 +71,7 @@ def video():
 
 def write_page(path, count, address, beside=False):
     """A page of `count` generated clips. `address` stores a file and gives its address."""
-    rows, played = [row(number) for number in range(count)], video()
+    rows, played = [row(number).to_page() for number in range(count)], video()
     told = {
         part: [HOSTILE]
         for part in ("copied", "calibration", "copies", "detection", "mitigation", "inversion", "lacking", "repeated")
@@ -79,9 +79,9 @@ def write_page(path, count, address, beside=False):
     text = render_page({
         "verdict": VERDICT, "chance": list(chance_of(list(VERDICT["models"].values()))), "rows": rows,
         "models": {name: {"label": f"Model {name}", "prompted": True, "corpus": "x"} for name in "mn"},
-        "to_fix": [{"clip_id": "t1", "file": HOSTILE, "action": "drop it", "reason": "so", "generated": "g1", "score": 0.9}],
-        "training": clip_records(pd.DataFrame([clip(number) for number in range(8)])), "beside": beside, "level": 0.95,
-        "videos": {f"{one['model']}/{one['id']}/{one['content']['match']}/{kind}":
+        "to_fix": [{"clip_id": "t1", "file": HOSTILE, "action": "drop it", "reason": "so", "sample_name": "g1", "score": 0.9}],
+        "training": rows_of_items(pd.DataFrame([clip(number) for number in range(8)])), "beside": beside, "level": 0.95,
+        "videos": {f"{one['model']}/{one['sample']}/{one['content']['source']}/{kind}":
                    {"address": address(f"pair-{place}-{kind}.mp4", played), "fps": 8, "first": 5, "flickers": place == 1}
                    for place, one in enumerate(rows[:9]) for kind in ("content", "motion")},
         "status": [{"set": "corpus-x", "source": HOSTILE, "split": "member", "status": "ok", "reason": "", "clips": 8}],

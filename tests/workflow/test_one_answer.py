@@ -101,7 +101,7 @@ def test_all_outputs_count_alike(audit, seed, monkeypatch):
         listed = matches[(matches["model"] == MODEL) & (matches["kind"] == kind)]
         shown = [row[kind] for row in on_page["rows"] if row["model"] == MODEL and row[kind]]
         rate = verdict["models"][MODEL][kind]["per_sample"] or {"rate": 0, "n": 0}
-        flagged = [round(rate["rate"] * rate["n"]), listed["flagged"].sum(), sum(match["verdict"] for match in shown)]
+        flagged = [round(rate["rate"] * rate["n"]), listed["flagged"].sum(), sum("flagged" in match for match in shown)]
         assert flagged == [rows["flagged"].sum()] * 3
         assert [listed["verified"].sum(), sum("verified" in match for match in shown)] == [rows["verified"].sum()] * 2
 

@@ -2,7 +2,7 @@
 
 Released files spell some fields otherwise. A field's declaration names these spellings, and only the functions of this module
 use them. To add a column to tables/matches.csv, declare a field with `csv`. It takes the value of the column of the same name
-in the table of findings, unless _audit/report/match_rows.py computes one.
+in the table of findings, unless _audit/report/match_rows.py computes one. The data of the report page gets it, too.
 """
 
 from __future__ import annotations
@@ -16,49 +16,53 @@ StoredMatch = NewType("StoredMatch", Mapping[str, Any])
 """A match as verdict.json spells it. Read it with `Match.from_verdict`."""
 DIGITS = 6
 """Decimal places of a score or a time in a verdict."""
+PAGE_DIGITS = 3
+"""The same on the report page."""
 
 
-def _field(default: Any, csv: str = "", json: str = "", is_optional: bool = False) -> Any:
+def _field(default: Any, csv: str = "", json: str = "", is_optional: bool = False, on_page: bool = True) -> Any:
     """A field of a match.
 
     Args:
         csv: its column in tables/matches.csv; '' if the table lacks it.
         json: its key in the matches of a verdict; '' if these lack it.
         is_optional: whether a verdict leaves the key out while the field has its default.
+        on_page: whether the matches of the report page have it. To stay small, the page leaves out what it has once for each
+            sample, training item or model, the times that its viewer has as a span, and details that only a verdict states.
     """
-    return field(default=default, metadata={"csv": csv, "json": json, "is_optional": is_optional})
+    return field(default=default, metadata={"csv": csv, "json": json, "is_optional": is_optional, "on_page": on_page})
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Match:
     """A sample and a training item, compared by one kind of memorization. Names, captions and prompts are untrusted text."""
 
-    model: str = _field("", csv="model")
+    model: str = _field("", csv="model", on_page=False)
     """Name of the model that made the sample."""
     kind: str = _field("", csv="kind")
     """What was compared: `content` or `motion`."""
-    sample_file: str = _field("", csv="generated_file", json="generated_file", is_optional=True)
+    sample_file: str = _field("", csv="generated_file", json="generated_file", is_optional=True, on_page=False)
     """File of the sample, as its folder or list names it. Without a file, the table has the clip id."""
-    sample_s: float | None = _field(None, csv="generated_s", json="generated_s", is_optional=True)
+    sample_s: float | None = _field(None, csv="generated_s", json="generated_s", is_optional=True, on_page=False)
     """Start of the matching segment in the sample, in seconds. An image has none."""
-    source_file: str = _field("", csv="training_file", json="training_file", is_optional=True)
+    source_file: str = _field("", csv="training_file", json="training_file", is_optional=True, on_page=False)
     """File or URL of the training item, as its folder or list names it. Without a file, the table has the clip id."""
-    source_s: float | None = _field(None, csv="training_s", json="training_s", is_optional=True)
+    source_s: float | None = _field(None, csv="training_s", json="training_s", is_optional=True, on_page=False)
     """Start of the segment in the training file, in seconds. An image has none."""
-    duration_s: float | None = _field(None, csv="duration_s", json="duration_s", is_optional=True)
+    duration_s: float | None = _field(None, csv="duration_s", json="duration_s", is_optional=True, on_page=False)
     """Length of the segment in the sample, in seconds. It is 0 for [one moment](methods/whole-videos.md#seconds).
     `ofs_k` and `wofs_k` match `k` frame pairs, and an audit of windows matches one frame by content."""
     score: float = _field(math.nan, csv="score", json="score")
     """Score of the pair by the verdict's metric. A sample without a match has none."""
     flagged: bool = _field(False, csv="flagged", json="flagged")
     """Whether the pair is [similar enough to deserve a look](tables.md#how-a-pair-is-judged)."""
-    threshold: float = _field(math.nan, csv="threshold")
+    threshold: float = _field(math.nan, csv="threshold", on_page=False)
     """The score from which a pair is flagged."""
-    speed: float | None = _field(None, csv="speed", json="speed", is_optional=True)
+    speed: float | None = _field(None, csv="speed", json="speed", is_optional=True, on_page=False)
     """Seconds of the training video in a second of the sample. It is negative for a copy that runs backwards."""
     view: str = _field("", csv="view", json="view")
     """The transform under which the pair matches: `cropped`, `squashed`, `padded` or `mirrored`; empty for none."""
-    sample: str = _field("", csv="generated_id", json="generated")
+    sample: str = _field("", csv="generated_id", json="generated", on_page=False)
     """Clip id of the sample."""
     source: str = _field("", csv="training_id", json="training")
     """Clip id of the training item; empty if the sample has no match."""
@@ -85,19 +89,19 @@ class Match:
     reason_code: str = _field("", csv="reason_code")
     """[The code](#reason-codes) of `reason`, for programs."""
 
-    sample_frame: int = _field(-1, json="generated_frame")
+    sample_frame: int = _field(-1, json="generated_frame", on_page=False)
     """The frame of the sample that gave the score."""
-    source_frame: int = _field(-1, json="training_frame")
+    source_frame: int = _field(-1, json="training_frame", on_page=False)
     """The frame of the training item that gave the score."""
-    prompt: str = _field("", json="prompt")
+    prompt: str = _field("", json="prompt", on_page=False)
     """The prompt of the sample."""
-    caption: str = _field("", json="caption")
+    caption: str = _field("", json="caption", on_page=False)
     """The caption of the training item."""
-    copies: int = _field(0, json="copies")
+    copies: int = _field(0, json="copies", on_page=False)
     """How often training saw the item, as its list or folder states."""
-    preset: str = _field("", json="preset")
+    preset: str = _field("", json="preset", on_page=False)
     """The descriptors or the optical flow that the score was computed from."""
-    search: str = _field("", json="search")
+    search: str = _field("", json="search", on_page=False)
     """How the training data was searched, such as `exact`."""
     template: int = _field(0, json="shared", is_optional=True)
     """Training items that share the template which explains the match, such as a watermark."""
@@ -159,6 +163,17 @@ class Match:
             **values, scene=row.get("grade") == "same scene", is_regularization=row.get("reason_code") == "regularization"
         )
 
+    def to_page(self) -> dict[str, Any]:
+        """The match in the data of the report page, by field. Defaults and unknown values are left out."""
+        on_page = {}
+        for name, default in PAGE_DEFAULTS.items():
+            value = getattr(self, name)
+            if isinstance(value, float):
+                value = _rounded(value, PAGE_DIGITS)
+            if value is not None and value != default and not (value is False and default is None):
+                on_page[name] = value
+        return on_page
+
     def to_verdict(self) -> StoredMatch:
         """The match as verdict.json spells it."""
         stored = {}
@@ -176,14 +191,16 @@ class Match:
         return cls(**{"flagged": stored.get(FORMER_FLAGGED, False), **values})
 
 
-def _rounded(number: float) -> float | None:
-    return None if math.isnan(number) else round(float(number), DIGITS)
+def _rounded(number: float, digits: int = DIGITS) -> float | None:
+    return None if math.isnan(number) else round(float(number), digits)
 
 
 CSV_COLUMNS = {declared.name: declared.metadata["csv"] for declared in fields(Match) if declared.metadata["csv"]}
 """Field -> its column in tables/matches.csv, in the order of the table."""
 JSON_KEYS = {declared.name: declared.metadata["json"] for declared in fields(Match) if declared.metadata["json"]}
 """Field -> its key in the matches of a verdict."""
+PAGE_DEFAULTS = {declared.name: declared.default for declared in fields(Match) if declared.metadata["on_page"]}
+"""Field that the matches of the report page have -> the value with which they do not state it."""
 FORMER_FLAGGED = "memorised"
 """The key under which the first releases stored `flagged`. A verdict still has it, and it does not mean `memorized`."""
 _LEFT_OUT = {declared.name: (declared.default,) for declared in fields(Match) if declared.metadata["is_optional"]} | {

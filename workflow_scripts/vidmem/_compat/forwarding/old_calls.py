@@ -292,6 +292,7 @@ VALUES: dict[str, Callable[[Any], Any]] = {
     "detection.FURTHER_PASS": lambda now: tuple(sorted(detectors(lambda one: one.further_pass))),
     "detection.REASONS": lambda now: {name: one.lacking for name, one in detectors(lambda one: one.lacking).items()},
     "detection_plots.SHOWN": lambda now: {name: one.label for name, one in detectors(lambda one: one.curve).items()},
+    "exhibits.report_page.render_page": lambda now: now.render_released_page,
     "inversion.adapters.KNOWN": lambda now: INVERTIBLE,
     "items.CONTAINERS": lambda now: {name: one.container.ending for name, one in layouts(lambda one: one.container).items()},
     "items.split_part": lambda now: split_part,

@@ -5,6 +5,7 @@ The key of each table is a module of old_modules.MOVED. Pairs read from the rele
 
 NAMES: dict[str, dict[str, str]] = {
     "analysis.rates": {"COPY": "IDENTICAL_IMAGE_SCORE"},
+    "exhibits.best_matches": {"Match": "FigurePair"},
 }
 """Functions, classes and constants, as in "features.motion": {"old_name": "new_name"}."""
 

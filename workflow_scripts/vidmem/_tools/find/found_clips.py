@@ -236,6 +236,11 @@ def pair_video(window: np.ndarray, clip: np.ndarray, row: Mapping, fps: float) -
     return data_address("pair.mp4", file.getvalue())
 
 
+def with_flags(rows: Sequence[Mapping]) -> list[dict[str, Any]]:
+    """Rows of found_rows for the page, which calls their released column `verdict` `flagged`."""
+    return [{**row, "flagged": row["verdict"]} for row in rows]
+
+
 def found_page(name: str, run: str, lines: Sequence[str], found: pd.DataFrame, shown: Sequence[Mapping]) -> str:
     """The page of a file: the answer, the closest clips as playing pairs, and every window.
 
@@ -243,6 +248,6 @@ def found_page(name: str, run: str, lines: Sequence[str], found: pd.DataFrame, s
         name: name of the file, untrusted; run: name of the audit.
         lines: answer of answer_lines.
     """
-    parts = {"name": on_one_line(name, 120), "run": run, "lines": lines, "rows": found.to_dict("records"), "shown": shown,
-             "reasons": REASONS}  # fmt: skip
+    parts = {"name": on_one_line(name, 120), "run": run, "lines": lines, "reasons": REASONS,
+             "rows": with_flags(found.to_dict("records")), "shown": with_flags(shown)}  # fmt: skip
     return render_page(parts, "find.html.j2")

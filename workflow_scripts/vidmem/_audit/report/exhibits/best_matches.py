@@ -18,8 +18,8 @@ from .run import Run
 
 
 @dataclass(frozen=True)
-class Match:
-    """A generated clip and its matching training clip, with the frames (or first frame pairs) that gave the score.
+class FigurePair:
+    """A sample and a training clip that a figure shows, with the frames (or first frame pairs) that gave the score.
 
     Attributes:
         view: how the generated clip was seen where it matches, '' for as it is.
@@ -34,7 +34,7 @@ class Match:
 
 
 @dataclass(frozen=True)
-class Pair(Match):
+class Pair(FigurePair):
     """A match with the texts that pictures show of it.
 
     Attributes:
@@ -135,7 +135,7 @@ def best_of_models(run: Run, metric: str, count: int, still: bool | None = None,
     return load_pairs(run.models, scores, run.frames, metric, count, still, around)
 
 
-def matched_frames(pair: Match, frames: Frames, corpus: str) -> tuple[np.ndarray, np.ndarray]:
+def matched_frames(pair: FigurePair, frames: Frames, corpus: str) -> tuple[np.ndarray, np.ndarray]:
     """Frames of the two clips of a match. The generated clip is resized to the size of the training clip.
 
     Args:
@@ -153,14 +153,14 @@ def frames_around(frames: Frames, name: str, clip_id: str, frame: int, **how: An
     return frames.around(name, clip_id, frame, **how) if isinstance(frames, Frames) else (frames.of(name, clip_id), frame)
 
 
-def shown_frames(match: Match, frames: Frames, corpus: str) -> tuple[np.ndarray, np.ndarray, int, int]:
+def shown_frames(match: FigurePair, frames: Frames, corpus: str) -> tuple[np.ndarray, np.ndarray, int, int]:
     """What matched_frames returns, and the place of the matching frame in each. A whole video is shown in part."""
     training, first = frames_around(frames, f"corpus-{corpus}", match.training, match.training_frame)
     generated, second = frames_around(frames, f"generated-{match.model}", match.generated, match.generated_frame)
     return training, fit_frames(generated, training.shape[1:3], "stretch"), first, second
 
 
-def playing_frames(match: Match, frames: Frames, corpus: str, length: int) -> np.ndarray:
+def playing_frames(match: FigurePair, frames: Frames, corpus: str, length: int) -> np.ndarray:
     """The clips of a match in step, training left and generated right as it was seen; see side_by_side.
 
     Args:

@@ -15,6 +15,7 @@ import pandas as pd
 
 from ...._base.text import on_one_line
 from ...._metrics.registry import KINDS
+from ...._records.match import Match
 from ...._records.verdict import Verdict
 from ..closest_pairs import parts_with_matches, strongest_of
 from .run import Run
@@ -46,6 +47,12 @@ def sample_names(run: Run) -> SampleNames:
             if not is_supplied and (name := sample_name(clip.caption if about["prompted"] else "", clip.seed)):
                 names[model, clip.clip_id] = name
     return names
+
+
+def match_with_name(match: Match, names: SampleNames) -> Match:
+    """A match that has the name of its sample as `sample_file`."""
+    name = names.get((match.model, match.sample))
+    return replace(match, sample_file=name) if name else match
 
 
 def with_names(table: pd.DataFrame, names: SampleNames, model: str, sample: str, file: str) -> pd.DataFrame:

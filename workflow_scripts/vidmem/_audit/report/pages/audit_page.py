@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Mapping
 from functools import partial
 from pathlib import Path
-from typing import Any
 
 import pandas as pd
 import yaml
@@ -14,21 +13,19 @@ import yaml
 from ...._base.clip_shards import rows_with
 from ...._base.store import save_text, write_atomic
 from ...._metrics.registry import KINDS
-from ...decide.table import RARE_SCENE, is_contested
 from ...pipeline.decide import findings_of
-from ...verify.grades import TEMPLATE
 from ..corpus_counts import counts_of
 from ..exhibits.catalogue import PAGE_FIGURES, PAGE_TABLES
 from ..exhibits.contact_sheet import contact_sheet
 from ..exhibits.run import Run
-from ..exhibits.sample_names import sample_names, training_with_names, verdict_with_names, with_names
-from ..match_rows import NUMBERS, TEXTS
+from ..exhibits.sample_names import match_with_name, sample_names, training_with_names, verdict_with_names, with_names
+from ..match_rows import listed_matches
 from ..phrases import is_of_images
 from ..summary import chance_of
 from . import page_rows, rendering
 from .checkpoint_section import checkpoint_parts
 from .closest_pairs import closest_pair_parts
-from .page_matches import add_files, add_places, add_wofs, in_review_order, matches_of, shown_pairs, timelines
+from .page_matches import add_files, add_wofs, in_review_order, shown_pairs, sources_of, timelines
 from .previews import ROOM, previews
 from .table_summaries import findings
 from .version_section import version_parts
@@ -43,30 +40,10 @@ def beside(folder: str, name: str, content: bytes) -> str:
     return f"{Path(folder).name}/{name}"
 
 
-def _as_scores(findings: pd.DataFrame, metrics: Mapping[str, str]) -> pd.DataFrame:
-    """The counted rows of a table of findings, under the names that sample_rows reads."""
-    rows = findings[findings["counted"]]
-    rows = rows.assign(
-        metric=rows["kind"].map(metrics),
-        shared=rows["template"].where(rows["grade"] == TEMPLATE, 0),
-        contested=is_contested(rows),
-        rare=rows["scene_is"] == RARE_SCENE,
-        untested=(rows["kind"] == "content") & ~rows["tested"],
-        view=rows["view"].where(rows["kind"] == "motion", ""),
-    )
-    names = {"sample": "clip_id", "source": "match", "score": "value", "flagged": "verdict"}
-    return rows.rename(columns=names | {"sample_frame": "query_frame", "source_frame": "reference_frame"})
-
-
 def _one_version_each(run: Run, to_fix: pd.DataFrame) -> pd.DataFrame:
     """The advice with one row for each picture or shot."""
     firsts = {name: group.tested[0] for model in run.models for name, group in run.matched_sources(model).versions.items()}
     return to_fix[~to_fix.assign(first=[firsts.get(name, name) for name in to_fix["clip_id"]]).duplicated(["corpus", "first"])]
-
-
-def _matched_items(training: pd.DataFrame, rows: Sequence[Mapping[str, Any]]) -> pd.DataFrame:
-    """The rows of tables/clips.csv that the page shows as the match of a sample."""
-    return rows_with(training, {match["match"] for row in rows for _, match in matches_of(row)})
 
 
 def _room_beside(parts: Mapping[str, object]) -> int:
@@ -80,14 +57,11 @@ def write_report(run: Run, page: str, folder: str, threads: int) -> None:
     address: Callable[[str, bytes], str] = partial(beside, folder) if folder else rendering.data_address
     metrics: dict[str, str] = {kind: config[kind]["metric"] for kind in KINDS}
     made = [f"generated-{name}" for name in run.models]
-    scores = [_as_scores(findings_of(run, name), metrics) for name in made]
-    rows = page_rows.sample_rows(list(run.models), [*map(run.clips, made)], scores, metrics)
     names = sample_names(run)
-    for row in rows:
-        if name := names.get((row["model"], row["id"])):
-            row["name"] = name
+    matches = [match_with_name(match, names) for model in run.models for match in listed_matches(run, model)]
+    rows = page_rows.rows_of_samples(dict(zip(run.models, map(run.clips, made))), matches, names)
     counts = [counts_of(run, corpus) for corpus in run.corpora]
-    is_listed = all(one.is_listed for one in counts)
+    is_listed = all(count.is_listed for count in counts)
     matched = None if is_listed else {source for name in made for source in findings_of(run, name)["source"].tolist()}
     training = run.table("clips", clip_ids=matched, na_values={f"{kind}_score": "" for kind in KINDS})
     training = training_with_names(training, names)
@@ -99,20 +73,18 @@ def write_report(run: Run, page: str, folder: str, threads: int) -> None:
     pictures = {what: path for what, name in PAGE_FIGURES.items() for path in run.files(f"figures/{name}.png")}
     inversions = config["inversions"].items()
     inverted = {name: f"{about.get('label', name)} ({about['pipeline']}, {about['path']})" for name, about in inversions}
-    matches = run.table("matches", na_values=dict.fromkeys(NUMBERS, ""), dtype=dict.fromkeys(TEXTS, str))
-    matches = with_names(matches, names, "model", "generated_id", "generated_file")
-    add_places(rows, matches)
     add_wofs(run, rows)
-    clips = page_rows.clip_records(training if is_listed else _matched_items(training, rows))
+    clips = page_rows.rows_of_items(training if is_listed else rows_with(training, sources_of(rows)))
     add_files(run, rows, clips, Path(page))
     pairs = in_review_order(rows)[: config["report"]["pairs"]]
     sheets = {name: contact_sheet(run, name) for name in run.models}
     shown_metrics = {"content": metrics["content"]} if all(map(is_of_images, verdict["models"].values())) else metrics
+    row_data = [row.to_page() for row in rows]
     parts = {
-        "verdict": verdict, "models": run.models, "rows": rows, "beside": bool(folder), "timelines": timelines(run, matches),
-        "counts": page_rows.clips_of_models(rows, verdict), "training": clips,
+        "verdict": verdict, "models": run.models, "rows": row_data, "beside": bool(folder),
+        "timelines": timelines(run, matches), "counts": page_rows.clips_of_models(row_data, verdict), "training": clips,
         "labels": page_rows.labels_for_viewer(config["labels"]["file"]),
-        "to_fix": to_fix.to_dict("records"), "chance": list(chance_of(list(verdict["models"].values()))),
+        "to_fix": page_rows.rows_to_fix(to_fix.to_dict("records")), "chance": list(chance_of(list(verdict["models"].values()))),
         "findings": findings(tables, training, run.models, shown_metrics, inverted, None if is_listed else counts),
         "has_all_items": is_listed, "corpora": config["corpora"],
         "supplied": [name for name, model in config["models"].items() if model["kind"] == "files"],
@@ -129,8 +101,9 @@ def write_report(run: Run, page: str, folder: str, threads: int) -> None:
         room = _room_beside(parts)
     videos = dict(previews(shown_pairs(run, pairs), len(pairs), address, room, threads))
     if not is_listed:  # the viewer also names the next training item of each pair that it plays
-        others = {match["other"][0] for _, _, match in pairs if "other" in match} - {clip["clip_id"] for clip in clips}
-        clips += page_rows.clip_records(rows_with(training, others)) if others else []
+        others = {pair.other[0] for _, pair in pairs if pair.other} - {clip["clip_id"] for clip in clips}
+        clips += page_rows.rows_of_items(rows_with(training, others)) if others else []
     lost = {f"{video.file}: {why}" for key, why in run.frames.lost.items() if (video := run.frames.recording(*key))}
     lost |= {why for why in videos.values() if isinstance(why, str)}
+    parts["rows"] = [row.to_page() for row in rows]  # the pairs with previews now know their next training items
     save_text(page, rendering.render_page(parts | {"videos": videos, "lost": sorted(lost)}))

@@ -21,6 +21,7 @@ from ..checkpoint_samples import checkpoint_samples, samples_by_run
 from ..verdict_file import read_verdict
 from .checkpoint_curve import curve_of, finding_of
 from .checkpoint_grid import Grid
+from .page_rows import SampleRow
 from .previews import Address
 from .rendering import render_page
 from .thumbnails import FrameId, thumbnails_of
@@ -35,12 +36,11 @@ Row = Mapping[str, Any]
 
 
 def checkpoint_parts(
-    run: Results, verdict: Verdict, rows: Sequence[Row], address: Address, room: int, threads: int
+    run: Results, verdict: Verdict, rows: Sequence[SampleRow], address: Address, room: int, threads: int
 ) -> dict[str, Any]:
     """What page/checkpoints.html.j2 shows; {} if the verdict has no checkpoints.
 
     Args:
-        rows: those of sample_rows.
         room: most bytes of all thumbnails, as base64.
     """
     sections = [section for model in verdict["models"] for section in _sections(run, verdict, model, rows)]
@@ -96,7 +96,7 @@ def _training_runs(
         yield training_run, rows_of_run(stated, training_run), samples[key]
 
 
-def _sections(run: Results, verdict: Verdict, model: str, rows: Sequence[Row]) -> Iterator[dict[str, Any]]:
+def _sections(run: Results, verdict: Verdict, model: str, rows: Sequence[SampleRow]) -> Iterator[dict[str, Any]]:
     for training_run, checkpoints, samples in _training_runs(run, verdict, model):
         yield {
             "model": verdict["models"][model],
@@ -106,20 +106,20 @@ def _sections(run: Results, verdict: Verdict, model: str, rows: Sequence[Row]) -
         }
 
 
-def _cells(run: Results, model: str, samples: pd.DataFrame, rows: Sequence[Row]) -> list[Row]:
-    """Rows of checkpoint_samples with their `finding`, their `row` of sample_rows, and the `frames` that the grid shows."""
+def _cells(run: Results, model: str, samples: pd.DataFrame, rows: Sequence[SampleRow]) -> list[Row]:
+    """Rows of checkpoint_samples with their `finding`, their SampleRow as `row`, and the `frames` that the grid shows."""
     generated = f"generated-{model}"
     corpus = f"corpus-{run.models[model]['corpus']}"
     readable = set(usable(run.clips(generated))["clip_id"])
-    by_id = {row["id"]: row for row in rows if row["model"] == model}
+    by_id = {row.sample: row for row in rows if row.model == model}
     cells: list[Row] = []
     for sample in samples.to_dict("records"):
         row = by_id[sample["sample"]]
         frames = {}
-        if match := row["content"]:
-            frames["source"] = FrameId(corpus, match["match"], match["frames"][0])
-        if row["id"] in readable:
-            frames["sample"] = FrameId(generated, row["id"], match["frames"][1] if match else 0)
+        if pair := row.counted.get("content"):
+            frames["source"] = FrameId(corpus, pair.match.source, pair.match.source_frame)
+        if row.sample in readable:
+            frames["sample"] = FrameId(generated, row.sample, pair.match.sample_frame if pair else 0)
         cells.append(sample | {"finding": finding_of(sample), "row": row, "frames": frames})
     return cells
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Any
 
 from ...._records.verdict import Verdict
@@ -15,7 +16,7 @@ SIDE = 224
 
 
 def closest_pair_parts(run: Results, verdict: Verdict, address: Address, threads: int) -> list[dict[str, Any]]:
-    """The matches of the terminal, each with its `model` and its two `images`. An image is None if its file is lost."""
+    """Each `match` that the terminal names, with its two `images`. An image is None if its file is lost."""
     models = {name: model for name, model in verdict["models"].items() if "checkpoints" in model or "possible_steps" in model}
     pairs = []
     for number, (model, match) in enumerate(closest_pairs(list(models.values()))):
@@ -29,5 +30,5 @@ def closest_pair_parts(run: Results, verdict: Verdict, address: Address, threads
         for side, frame in frames.items():
             if thumbnail := thumbnails.get(frame):
                 images[side] = address(f"closest-{number}-{side}{thumbnail['ending']}", thumbnail["bytes"].tobytes())
-        pairs.append({**match.to_verdict(), "model": name, "images": images})
+        pairs.append({"match": replace(match, model=name), "images": images})
     return pairs

@@ -2,81 +2,204 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 import pandas as pd
 
+from ...._base.reasons import Code
 from ...._datasets.sample_provenance import file_of
 from ...._metrics.registry import KINDS
+from ...._records.match import PAGE_DIGITS, Match
 from ...calibrate.labels import label_rows_of
+from ...verify.grades import SCENE
+from ..phrases import match_sentence
 
-_MARKS = ("verified", "memorized", "contested", "rare", "shared", "scene", "dismissed", "untested")
-"""Columns of the findings that a match on the page has wherever they are set."""
+Data = dict[str, Any]
+"""A part of the JSON that the page embeds, and that page/page.js reads."""
+ITEM_NAMES = {"source": "dataset"} | {
+    f"{kind}_{column}": f"{kind}_{name}"
+    for kind in KINDS
+    for column, name in {"generated": "sample", "generated_s": "sample_s", "training_s": "source_s"}.items()
+}
+"""Column of tables/clips.csv -> its name in the page's data, where the two differ."""
 
 
-def sample_rows(
-    models: Sequence[str], clips: Sequence[pd.DataFrame], scores: Sequence[pd.DataFrame], metrics: Mapping[str, str]
-) -> list[dict[str, Any]]:
-    """A row for every generated clip, with its best match by content and by motion.
+@dataclass
+class PagePair:
+    """A sample and a training item that the viewer shows, for one kind of memorization.
+
+    Attributes:
+        match: the match that stands for the pair.
+        segments: all its matches, the strongest first. A copy that runs forwards and then backwards has two.
+        rank: its place in the order of review; None until that is known.
+        other: id and score of the next closest training item, if the viewer shows it.
+    """
+
+    match: Match
+    segments: Sequence[Match]
+    rank: int | None = None
+    other: tuple[str, float] | None = None
+
+    @property
+    def span(self) -> list[float]:
+        """Where its strongest segment lies; see span_of."""
+        return span_of(self.segments[0])
+
+    def to_page(self) -> Data:
+        """The fields of its match, with `where` it lies as a sentence, and what the viewer needs to play it."""
+        strongest, *others = self.segments
+        further_spans = [span_of(segment) for segment in others if segment.flagged and segment.duration_s]
+        optional = {"further_spans": further_spans or None, "rank": self.rank, "other": self.other}
+        place = {"where": place_in_words(strongest), "span": self.span}
+        return self.match.to_page() | place | {key: value for key, value in optional.items() if value is not None}
+
+
+@dataclass
+class SampleRow:
+    """A sample with its pairs. Files, names and prompts are untrusted text.
+
+    Attributes:
+        name: what the page calls a sample that vidmem generated; '' for a supplied one.
+        split: the split of the item that its prompt describes.
+        reason: why it could not be read; else ''.
+        counted: kind -> the pair that stands for the sample in the rates. A kind by which it has no score is absent.
+        more: its flagged or decided pairs with further training items.
+        wofs: its best match by WOFS-k, where that is shown beside the verdict's metric.
+        file_is: what the viewer knows of its file; see add_files.
+    """
+
+    model: str
+    sample: str
+    sample_file: str
+    name: str
+    prompt: str
+    split: str
+    reason: str
+    counted: dict[str, PagePair] = field(default_factory=dict)
+    more: list[PagePair] = field(default_factory=list)
+    wofs: Match | None = None
+    file_is: Data = field(default_factory=dict)
+
+    @property
+    def pairs(self) -> list[PagePair]:
+        """All its pairs, the counted ones first."""
+        return [*(self.counted[kind] for kind in KINDS if kind in self.counted), *self.more]
+
+    def to_page(self) -> Data:
+        """Its row in the page's data. The counted pairs stand under their kinds, and are None without a score."""
+        about = {name: getattr(self, name) for name in ("model", "sample", "sample_file", "prompt", "split", "reason")}
+        counted = {kind: self.counted[kind].to_page() if kind in self.counted else None for kind in KINDS}
+        optional = {
+            "name": self.name,
+            "more": [pair.to_page() for pair in self.more],
+            "wofs": self.wofs and self.wofs.to_page(),
+            "file_is": self.file_is,
+        }
+        return about | counted | {key: value for key, value in optional.items() if value}
+
+
+def span_of(match: Match) -> list[float]:
+    """A match as the viewer takes it: its starts in the training file and in the sample, its length and its speed."""
+    span = match.source_s, match.sample_s, match.duration_s, match.speed
+    return [0.0 if number is None or math.isnan(number) else round(float(number), PAGE_DIGITS) for number in span]
+
+
+def place_in_words(match: Match) -> str:
+    """The sentence that says where a match lies. Like the terminal, it goes by the grade and the main reason alone."""
+    return match_sentence(
+        replace(match, scene=match.grade == SCENE, is_regularization=match.reason_code == Code.REGULARIZATION)
+    )
+
+
+def rows_of_samples(
+    samples: Mapping[str, pd.DataFrame], matches: Iterable[Match], names: Mapping[tuple[str, str], str]
+) -> list[SampleRow]:
+    """A row for every sample, with its pairs.
 
     Args:
-        clips, scores: clip table and table of scores of each model.
-        metrics: kind -> metric of the verdict.
+        samples: model -> the clip table of its samples.
+        matches: the listed matches of these samples.
+        names: model and id of a sample that vidmem generated -> its name.
     """
-    rows = []
-    for model, made, table in zip(models, clips, scores, strict=True):
-        best = {kind: best_match_by_clip(table[table["metric"] == metric]) for kind, metric in metrics.items()}
-        for clip in made.sort_values("clip_id").itertuples():
-            row = {"model": model, "id": clip.clip_id, "prompt": clip.caption, "file": file_of(clip.provenance),
-                   "split": clip.split, "reason": clip.reason}  # fmt: skip
-            rows.append(row | {kind: own.get(clip.clip_id) for kind, own in best.items()})
-    return rows
+    rows = {
+        (model, clip.clip_id): SampleRow(
+            model=model,
+            sample=clip.clip_id,
+            sample_file=file_of(clip.provenance),
+            name=names.get((model, clip.clip_id), ""),
+            prompt=clip.caption,
+            split=clip.split,
+            reason=clip.reason,
+        )
+        for model, clips in samples.items()
+        for clip in clips.sort_values("clip_id").itertuples()
+    }
+    for segments in _segments_of_pairs(matches):
+        strongest = segments[0]
+        row = rows[strongest.model, strongest.sample]
+        if counted := next((match for match in segments if match.counted and not math.isnan(match.score)), None):
+            row.counted[counted.kind] = PagePair(counted, segments)
+        elif strongest.flagged or strongest.decision:
+            row.more.append(PagePair(strongest, segments))
+    return list(rows.values())
 
 
-def best_match_by_clip(scores: pd.DataFrame) -> dict[str, dict[str, Any]]:
-    """Generated clip -> its best match by one metric. A clip no window of which can carry a verdict has none."""
-    return {
-        row.clip_id: {"score": round(float(row.value), 3), "match": row.match, "verdict": bool(row.verdict), "view": row.view,
-                      "frames": [int(row.reference_frame), int(row.query_frame)]}
-        | {key: int(value) for key in _MARKS if (value := getattr(row, key, 0)) > 0}
-        for row in scores[scores["value"].notna() & (scores["match"] != "")].itertuples()
-    }  # fmt: skip
+def _segments_of_pairs(matches: Iterable[Match]) -> Iterable[list[Match]]:
+    """The matches of each sample with each training item by each kind: copies first, then flagged ones, then by score."""
+    by_pair: dict[tuple[str, ...], list[Match]] = {}
+    for match in sorted(matches, key=lambda match: (not match.verified, match.kind, not match.flagged, _falling(match.score))):
+        if match.source:
+            by_pair.setdefault((match.model, match.kind, match.sample, match.source), []).append(match)
+    return by_pair.values()
 
 
-def clip_records(training: pd.DataFrame) -> list[dict[str, Any]]:
-    """What the page says of every training clip.
+def _falling(score: float) -> float:
+    """A key that sorts the highest score first, and a missing one last."""
+    return math.inf if math.isnan(score) else -score
+
+
+def rows_of_items(training: pd.DataFrame) -> list[Data]:
+    """What the page says of every training item.
 
     Args:
-        training: table of training_rows.
+        training: rows of tables/clips.csv.
     """
-    about = [f"{kind}_{name}" for kind in KINDS for name in ("score", "threshold", "model", "generated", "times")]
-    shown = training[["clip_id", "source", "file", "start_s", "caption", "copies", "answer", *about]].round({"start_s": 3})
-    records = shown.astype(object).where(shown.notna(), None).to_dict("records")
-    # Only a matched clip needs what the viewer shows of its pair. A large corpus would fill the page.
-    of_pair = training.filter(regex="_(training_s|generated_s|verified)$").apply(pd.to_numeric, errors="coerce").fillna(0)
+    training = training.rename(columns=ITEM_NAMES)
+    closest = [f"{kind}_{name}" for kind in KINDS for name in ("score", "threshold", "model", "sample", "times")]
+    shown = training[["clip_id", "dataset", "file", "start_s", "caption", "copies", "answer", *closest]].round({"start_s": 3})
+    items = shown.astype(object).where(shown.notna(), None).to_dict("records")
+    # Only a matched item needs what the viewer shows of its pair. A large corpus would fill the page.
+    of_pair = training.filter(regex="_(source_s|sample_s|verified)$").apply(pd.to_numeric, errors="coerce").fillna(0)
     pairs = (dict(zip(of_pair.columns, values)) for values in of_pair.to_numpy().tolist())
     is_matched = training[[f"{kind}_times" for kind in KINDS]].any(axis=1)
-    return [one | more if matched else one for one, more, matched in zip(records, pairs, is_matched)]
+    return [item | pair if matched else item for item, pair, matched in zip(items, pairs, is_matched)]
+
+
+def rows_to_fix(to_fix: Iterable[Mapping[str, Any]]) -> list[Data]:
+    """Rows of tables/training_to_fix.csv, each with the `sample_name` of its strongest match."""
+    return [{**row, "sample_name": row.get("generated_file") or row["generated"]} for row in to_fix]
 
 
 def clips_of_models(rows: Iterable[Mapping[str, Any]], verdict: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
     """Number of generated clips of every model, how many have a score by kind, and its thresholds by kind.
 
     Args:
-        rows: see sample_rows.
+        rows: the page's data of the samples; see SampleRow.to_page.
         verdict: verdict of the audit.
     """
-    found: dict[str, dict[str, Any]] = {}
+    counts: dict[str, dict[str, Any]] = {}
     for name, about in verdict["models"].items():
         limits = {kind: about[kind]["definition"]["threshold"] for kind in KINDS}
-        found[name] = {"clips": 0, "scored": dict.fromkeys(KINDS, 0), "limits": limits}
+        counts[name] = {"clips": 0, "scored": dict.fromkeys(KINDS, 0), "limits": limits}
     for row in rows:
-        own = found[row["model"]]
-        own["clips"] += 1
+        of_model = counts[row["model"]]
+        of_model["clips"] += 1
         for kind in KINDS:
-            own["scored"][kind] += row[kind] is not None
-    return found
+            of_model["scored"][kind] += row[kind] is not None
+    return counts
 
 
 def labels_for_viewer(path: str | None) -> list[tuple[str, ...]]:

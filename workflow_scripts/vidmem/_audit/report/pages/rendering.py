@@ -16,8 +16,8 @@ from jinja2.utils import htmlsafe_json_dumps
 
 from ...._base.text import DIRECTION_MARKS, clock, percent, short_name
 from ...._metrics.registry import METRICS
-from ...._records.match import Match
 from ..answer_words import answer_text, page_answer, pooled_label
+from ..closest_pairs import strongest_of
 from ..notes import merged_notes, notes_on, steps_question
 from ..phrases import THREE_WORDS, THREE_WORDS_INTRODUCTION, is_of_images, match_sentence, region_sentence
 from ..statement import out_of_scope
@@ -82,8 +82,7 @@ def _environment() -> jinja2.Environment:
         loader=loader, autoescape=True, trim_blocks=True, lstrip_blocks=True, undefined=jinja2.StrictUndefined
     )
     environment.filters |= {"percent": percent, "clock": clock}
-    environment.filters["place"] = lambda stored: match_sentence(Match.from_verdict(stored))
-    environment.filters["region_sentence"] = lambda stored: region_sentence(Match.from_verdict(stored))
+    environment.filters |= {"strongest": strongest_of, "place": match_sentence, "region_sentence": region_sentence}
     environment.filters |= {"to_review": to_review, "short_name": short_name, "pooled_label": pooled_label}
     environment.filters |= {"answer": page_answer, "rates": rates_of, "advice": advice, "over_training": over_training}
     environment.filters |= {"answer_text": answer_text, "notes": notes_on, "steps_question": steps_question, "packed": packed}

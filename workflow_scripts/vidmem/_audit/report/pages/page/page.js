@@ -18,17 +18,21 @@ withData((data) => {
   };
   const compare = (a, b) => (a < b ? -1 : a > b ? 1 : 0);
   const clipOf = new Map(data.clips.map((clip) => [clip.clip_id, clip]));
-  const rowOf = new Map(data.rows.map((row) => [`${row.model}/${row.id}`, row]));
+  const rowOf = new Map(data.rows.map((row) => [`${row.model}/${row.sample}`, row]));
   const score = (match) => (match ? match.score.toFixed(3) : "n/a");
   const placeOf = (clip) => (clip.file && clip.start_s ? `${clip.file}, from second ${+clip.start_s.toFixed(2)}` : clip.file);
   const fileOf = (id) => (clipOf.has(id) ? placeOf(clipOf.get(id)) : "");
   const named = (id, file) => file || id;
   // A supplied sample has a file, and one that vidmem generated has a name of its prompt and seed.
-  const sampleName = (row) => row.name || row.file || row.id;
+  const sampleName = (row) => row.name || row.sample_file || row.sample;
 
-  const findingOf = (match, kind) => (match.verified || (kind === "motion" && match.verdict) ? "copy"
-    : !match.dismissed && (match.scene || match.verdict) ? "same scene" : "unrelated");
-  const titleOf = (match, finding) => (match.verified ? finding : match.memorized ? "memorized" : match.contested ? "for review" : match.rare ? "rare scene"
+  // A match has the fields of _records/match.py, without those that have their defaults, and what PagePair adds.
+  // The page says why a match is no copy only if it is the counted one of its sample.
+  const doubtsOf = (match) => (match.counted ? match : {tested: true});
+  const findingOf = (match, kind) => (match.verified || (kind === "motion" && match.flagged) ? "copy"
+    : !match.dismissed && (doubtsOf(match).scene || match.flagged) ? "same scene" : "unrelated");
+  const titleOf = (match, finding) => (match.verified ? finding : match.memorized ? "memorized"
+    : doubtsOf(match).contested ? "for review" : doubtsOf(match).rare_scene ? "rare scene"
     : finding === "unrelated" && !match.dismissed ? "not flagged" : finding);  // it may still be a loose copy
   const trainingSide = (id, role) => {
     const clip = clipOf.get(id) || {};
@@ -36,25 +40,27 @@ withData((data) => {
   };
   const pairOf = (row, kind, match) => {
     const finding = findingOf(match, kind), limit = data.counts[row.model].limits[kind];
-    const why = match.dismissed ? "A person dismissed it." : match.verified ? "" : match.shared ? `It shows a template that ${match.shared} training items or more share.`
+    const {template, contested, rare_scene, scene, tested} = doubtsOf(match);
+    const transform = kind === "motion" || !match.counted ? match.view : "";
+    const why = match.dismissed ? "A person dismissed it." : match.verified ? "" : template ? `It shows a template that ${template} training items or more share.`
       : match.memorized ? (kind === "motion" ? "The pair is also a verified copy." : "It is memorized, but the pixels verify no copy.")
-      : match.contested ? "The pixels agree, but another training item is nearly as close. It may be a copy."
-      : match.rare ? "Few training files show this scene. The sample is memorized if they come from one recording or person."
-      : match.scene ? "The pixels show one scene, but no copy." : !match.verdict || kind !== "content" ? ""
-      : match.untested ? "It is flagged by its score. Its pixels were not tested." : "It is flagged by its score, but the pixels verify no copy.";
-    const wofs = kind === "motion" && row.wofs ? `Score by wofs_k (not used for the verdict): ${score(row.wofs)} against ${named(row.wofs.match, fileOf(row.wofs.match))}.` : "";
+      : contested ? "The pixels agree, but another training item is nearly as close. It may be a copy."
+      : rare_scene ? "Few training files show this scene. The sample is memorized if they come from one recording or person."
+      : scene ? "The pixels show one scene, but no copy." : !match.flagged || kind !== "content" ? ""
+      : !tested ? "It is flagged by its score. Its pixels were not tested." : "It is flagged by its score, but the pixels verify no copy.";
+    const wofs = kind === "motion" && row.wofs ? `Score by wofs_k (not used for the verdict): ${score(row.wofs)} against ${named(row.wofs.source, fileOf(row.wofs.source))}.` : "";
     const other = match.other ? [{...trainingSide(match.other[0], "nearest other"), note: `score ${match.other[1].toFixed(2)}`}] : [];
     return {
-      key: [row.model, row.id, match.match, kind].join("/"), rank: match.rank ?? 1e6 - match.score - 2 * Boolean(match.verdict), kind, finding, score: match.score,
-      title: kind === "motion" ? (match.verdict ? "copied motion" : "other motion") : titleOf(match, finding), span: match.span || [0, 0, 0, 1], further_spans: match.further_spans,
+      key: [row.model, row.sample, match.source, kind].join("/"), rank: match.rank ?? 1e6 - match.score - 2 * Boolean(match.flagged), kind, finding, score: match.score,
+      title: kind === "motion" ? (match.flagged ? "copied motion" : "other motion") : titleOf(match, finding), span: match.span || [0, 0, 0, 1], further_spans: match.further_spans,
       model: Object.keys(data.models).length > 1 ? label(row.model) : "",
-      words: [(row.name || row.file) && match.where ? `${match.where}${match.view ? `, ${match.view}` : ""}.` : "", why, `The threshold of ${kind} is ${limit === null ? "not set" : +limit.toFixed(3)}.`, wofs].filter(Boolean).join(" "),
-      sides: [trainingSide(match.match, "training"), {name: sampleName(row), file: row.file || row.id, role: "sample", caption: row.prompt, ...row.file_is}, ...other],
+      words: [(row.name || row.sample_file) && match.where ? `${match.where}${transform ? `, ${transform}` : ""}.` : "", why, `The threshold of ${kind} is ${limit === null ? "not set" : +limit.toFixed(3)}.`, wofs].filter(Boolean).join(" "),
+      sides: [trainingSide(match.source, "training"), {name: sampleName(row), file: row.sample_file || row.sample, role: "sample", caption: row.prompt, ...row.file_is}, ...other],
     };
   };
   const pairs = data.rows.flatMap((row) => [...KINDS.filter((kind) => row[kind]).map((kind) => pairOf(row, kind, row[kind])), ...(row.more || []).map((match) => pairOf(row, match.kind, match))]);
   const byKey = new Map(pairs.map((pair) => [pair.key, pair]));
-  const pairOfRow = (row, kind) => byKey.get([row.model, row.id, row[kind].match, kind].join("/"));
+  const pairOfRow = (row, kind) => byKey.get([row.model, row.sample, row[kind].source, kind].join("/"));
   const pairOfCell = (button) => pairOfRow(rowOf.get(button.dataset.row), "content");
   const hasGrids = Boolean(byId("thumbnails"));
   if (hasGrids) fillGrids(pairOfCell);
@@ -69,12 +75,12 @@ withData((data) => {
   // All prompts.
   const matched = (row) => row.content || row.motion;
   const splitOf = (row) => (data.models[row.model].prompted ? SPLITS[row.split] || row.split : "nothing, no prompt");
-  const sourcesOf = (row) => KINDS.map((kind) => row[kind] && clipOf.has(row[kind].match) && clipOf.get(row[kind].match).source).filter(Boolean);
-  const copiesOf = (row) => (matched(row) && clipOf.has(matched(row).match) ? clipOf.get(matched(row).match).copies : 0);
+  const datasetsOf = (row) => KINDS.map((kind) => row[kind] && clipOf.has(row[kind].source) && clipOf.get(row[kind].source).dataset).filter(Boolean);
+  const copiesOf = (row) => (matched(row) && clipOf.has(matched(row).source) ? clipOf.get(matched(row).source).copies : 0);
   const columns = [
     ["Model", (row) => label(row.model)], ["Sample", sampleName], ["Prompt", (row) => row.prompt || "none"],
     ["Content", (row) => (row.content ? row.content.score : -2)], ["Motion", (row) => (row.motion ? row.motion.score : -2)],
-    ["Nearest training item", (row) => (matched(row) ? named(matched(row).match, fileOf(matched(row).match)) : "")], ["Copies", copiesOf], ["Prompt describes", splitOf],
+    ["Nearest training item", (row) => (matched(row) ? named(matched(row).source, fileOf(matched(row).source)) : "")], ["Copies", copiesOf], ["Prompt describes", splitOf],
   ];
   const [ID, CONTENT, MOTION, CLOSEST, COPIES] = [1, 3, 4, 5, 6];
   const state = {by: CONTENT, down: true, page: 0, size: 50, rows: data.rows, printing: false};
@@ -91,7 +97,7 @@ withData((data) => {
   document.querySelector("#table thead tr").append(...heads);
   const options = (id, values) => byId(id).append(...[...new Set(values)].sort().map((value) => new Option(value, value)));
   options("by-split", data.rows.map(splitOf));
-  options("by-source", data.clips.map((clip) => clip.source));
+  options("by-source", data.clips.map((clip) => clip.dataset));
 
   const FITS = {
     "any": (content, motion) => content || motion, "content": (content) => content, "motion": (content, motion) => motion,
@@ -112,19 +118,19 @@ withData((data) => {
       return !typed.trim() || words.length > 0 && (together || words.every((word) => known.some((value) => value.some((one) => fits(word, one)))));
     };
   };
-  const searched = (row) => [[row.id, row.file, ...KINDS.flatMap((kind) => (row[kind] ? [row[kind].match, fileOf(row[kind].match)] : []))], [row.prompt, row.name]];
+  const searched = (row) => [[row.sample, row.sample_file, ...KINDS.flatMap((kind) => (row[kind] ? [row[kind].source, fileOf(row[kind].source)] : []))], [row.prompt, row.name]];
   const kept = () => {
     const [model, wanted, split, source] = ["by-model", "by-verdict", "by-split", "by-source"].map((id) => byId(id).value);
     const [content, motion] = KINDS.map((kind) => byId(`by-${kind}`).valueAsNumber), fits = finds(byId("by-text").value);
     const reaches = (match, least) => Number.isNaN(least) || Boolean(match && match.score >= least);
-    return (row) => (!model || row.model === model) && (!split || splitOf(row) === split) && (!source || sourcesOf(row).includes(source))
-      && (!wanted || FITS[wanted](Boolean(row.content && row.content.verdict), Boolean(row.motion && row.motion.verdict)))
+    return (row) => (!model || row.model === model) && (!split || splitOf(row) === split) && (!source || datasetsOf(row).includes(source))
+      && (!wanted || FITS[wanted](Boolean(row.content && row.content.flagged), Boolean(row.motion && row.motion.flagged)))
       && reaches(row.content, content) && reaches(row.motion, motion) && fits(...searched(row));
   };
   const update = () => {
     const value = columns[state.by][1], sign = state.down ? -1 : 1;
     const keyed = data.rows.filter(kept()).map((row) => [value(row), row]);
-    state.rows = keyed.sort(([a, one], [b, other]) => sign * compare(a, b) || compare(one.id, other.id)).map(([, row]) => row);
+    state.rows = keyed.sort(([a, one], [b, other]) => sign * compare(a, b) || compare(one.sample, other.sample)).map(([, row]) => row);
     state.page = 0;
     show();
   };
@@ -132,7 +138,7 @@ withData((data) => {
     const [name, value] = columns[place], kind = {[CONTENT]: "content", [MOTION]: "motion"}[place];
     const cell = make("td", undefined, kind || place === COPIES ? "number" : "");
     cell.dataset.label = name;
-    if (kind) cell.append(act(score(row[kind]), row[kind] && row[kind].verdict ? "hit" : "", () => openRow(row, kind)));
+    if (kind) cell.append(act(score(row[kind]), row[kind] && row[kind].flagged ? "hit" : "", () => openRow(row, kind)));
     else if (place === ID || place === CLOSEST) {
       const name = place === ID && matched(row) ? act("", "", () => openRow(row, "content")) : make("span");
       for (const part of value(row).split(/(?<=[/_])/)) name.append(part, make("wbr"));  // a path breaks between its folders
@@ -165,14 +171,14 @@ withData((data) => {
   const byTimes = [...data.clips].sort((a, b) => b.content_times + b.motion_times - a.content_times - a.motion_times || compare(a.clip_id, b.clip_id));
   let most = 5;
   const nearest = (clip, kind) => {
-    const row = rowOf.get(`${clip[`${kind}_model`]}/${clip[`${kind}_generated`]}`);
+    const row = rowOf.get(`${clip[`${kind}_model`]}/${clip[`${kind}_sample`]}`);
     if (!row) return [];
     const text = `${kind}: ${clip[`${kind}_score`].toFixed(3)} (threshold ${+Number(clip[`${kind}_threshold`]).toFixed(3) || "none"}), ${sampleName(row)}, ${label(row.model)} `;
     const match = {
-      match: clip.clip_id, score: clip[`${kind}_score`], verdict: clip[`${kind}_times`] > 0, verified: kind === "content" && clip.content_verified > 0,
-      span: [clip[`${kind}_training_s`] || 0, clip[`${kind}_generated_s`] || 0, 0, 1],
+      source: clip.clip_id, score: clip[`${kind}_score`], flagged: clip[`${kind}_times`] > 0, verified: kind === "content" && clip.content_verified > 0,
+      span: [clip[`${kind}_source_s`] || 0, clip[`${kind}_sample_s`] || 0, 0, 1],
     };
-    const pair = () => byKey.get([row.model, row.id, clip.clip_id, kind].join("/")) || pairOf(row, kind, match);
+    const pair = () => byKey.get([row.model, row.sample, clip.clip_id, kind].join("/")) || pairOf(row, kind, match);
     return [make("br"), text, act("Show the pair", "", () => view(pair()))];
   };
   const search = () => {
