@@ -13,6 +13,7 @@ import shutil
 import sys
 import tempfile
 import time
+from collections.abc import Iterator
 from pathlib import Path
 
 import numpy as np
@@ -22,11 +23,12 @@ ROOT = Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(ROOT / "workflow_scripts"))
 
 from vidmem._audit.report.clip_rows import pair_scores, training_rows
-from vidmem._audit.report.pages.page_rows import clip_records, clips_of_models, sample_rows
+from vidmem._audit.report.pages.page_matches import in_review_order
+from vidmem._audit.report.pages.page_rows import clips_of_models, rows_of_items, rows_of_samples
 from vidmem._audit.report.pages.rendering import render_page
 from vidmem._audit.report.pages.table_summaries import findings
 from vidmem._base.clip_table import clip_row, clip_table
-from vidmem._compat.forwarding.old_pages import chosen_pairs
+from vidmem._records.match import Match
 
 METRICS = {"content": "gsscd", "motion": "wofs_k"}
 STEPS = {
@@ -60,11 +62,28 @@ def made_scores(ids: list[str], training: list[str], stream: np.random.Generator
     return pd.concat(parts, ignore_index=True)
 
 
+def made_matches(model: str, scores: pd.DataFrame, stream: np.random.Generator) -> Iterator[Match]:
+    """Yield the match of each score, with the fields that an audit of whole videos fills."""
+    kinds = {metric: kind for kind, metric in METRICS.items()}
+    for row in scores.dropna(subset="value").itertuples():
+        by_content = kinds[row.metric] == "content"
+        sample_s, source_s, duration_s = (stream.integers(1, [16, 800, 16]) / 8).tolist()
+        yield Match(
+            model=model, kind=kinds[row.metric], sample=row.clip_id, source=row.match, score=row.value, flagged=row.verdict,
+            source_file=f"films/{row.match}.mp4", training_source=f"films/{row.match}.mp4", threshold=0.5, counted=True,
+            sample_s=sample_s, source_s=source_s, duration_s=duration_s, speed=1.0, verified=False, tested=by_content,
+            sample_frame=int(8 * sample_s), source_frame=int(8 * source_s), grade="flagged" if row.verdict else "",
+            finding=("same scene" if row.verdict else "unrelated") if by_content else "", versions=int(row.verdict),
+        )  # fmt: skip
+
+
 def made_verdict(models: list[str], prompts: int) -> dict:
     """A verdict with what the page shows of it."""
     kind = {"definition": {"metric": "gsscd", "threshold": 0.5}, "answer": "replays", "reason": "made up", "share": 0.5,
-            "low": 0.4, "high": 0.6, "n_scored": prompts, "held_out": None, "worst": []}  # fmt: skip
-    model = {"prompted": True, "n_prompts": prompts, "n_failed": 0, "training": {"n_clips": 1, "n_compared": 1},
+            "low": 0.4, "high": 0.6, "n_scored": prompts, "held_out": None, "worst": [], "tries": 1, "difference": None,
+            "text": "made up"}  # fmt: skip
+    model = {"prompted": True, "n_prompts": prompts, "n_ok": prompts, "n_failed": 0, "corpus": "x", "notes": [],
+             "training": {"n_clips": 1, "n_compared": 1, "absent": {}},
              "content": kind, "motion": kind, "replayed": {"content": [], "motion": []}, "generated_sha256": "0" * 64,
              "model": {"path": "made/up", "revision": None, "files": {}}}  # fmt: skip
     return {
@@ -83,17 +102,20 @@ def make_page(prompts: int, count: int, clips: int) -> tuple[str, float]:
     made = {model: [f"p-{model}-{number}" for number in range(prompts // count)] for model in models}
     tables = [made_clips(f"generated-{model}", ids, "member") for model, ids in made.items()]
     scores = [made_scores(ids, names, stream) for ids in made.values()]
+    matches = [match for model, table in zip(models, scores) for match in made_matches(model, table, stream)]
     rows = training_table(training, models, tables, scores)
     verdict, labels = made_verdict(models, prompts // count), {name: {"label": name, "prompted": True} for name in models}
     empty = {name: pd.DataFrame(columns=["model", "kind", "corpus", "n_prompts", "normalisation", "chosen_on", "data", "status",
-                                         "truth", "auc", "generations", "steps", "copies", "detector", "reason"])
+                                         "truth", "auc", "generations", "steps", "copies", "detector", "reason",
+                                         "negatives", "metric", "recall"])
              for name in ("shares", "calibration", "copies", "detection")}  # fmt: skip
     start = time.perf_counter()
-    shown = sample_rows(models, tables, scores, METRICS)
-    chosen_pairs(shown, rows, 300)
+    samples = rows_of_samples(dict(zip(models, tables)), matches, {})
+    in_review_order(samples)
+    shown = [sample.to_page() for sample in samples]
     page = render_page({
         "verdict": verdict, "models": labels, "rows": shown, "videos": {}, "corpora": {}, "beside": False, "status": [],
-        "counts": clips_of_models(shown, verdict), "training": clip_records(rows), "level": 0.95, "configuration": "",
+        "counts": clips_of_models(shown, verdict), "training": rows_of_items(rows), "level": 0.95, "configuration": "",
         "chance": [], "to_fix": [], "sheets": {}, "findings": findings(empty, rows, labels, METRICS, {}), "pictures": {},
     })  # fmt: skip
     return page, time.perf_counter() - start
