@@ -3,6 +3,7 @@
 import io
 import re
 from dataclasses import replace
+from importlib import import_module
 
 import numpy as np
 import pandas as pd
@@ -13,6 +14,7 @@ from vidmem._audit.report.exhibits.playable_clips import write_mp4
 from vidmem._audit.report.pages.page_rows import PagePair, SampleRow, clips_of_models, rows_of_items
 from vidmem._audit.report.pages.rendering import data_address, render_page
 from vidmem._audit.report.summary import chance_of
+from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._records.match import Match
 
 HOSTILE = "</script><img src=x onerror=\"document.title='owned'\"><script>document.title='owned'</script>"
@@ -71,12 +73,17 @@ def video():
 
 def write_page(path, count, address, beside=False):
     """A page of `count` generated clips. `address` stores a file and gives its address."""
+    path.write_text(render_page(parts_of_page(count, address, beside)), encoding="utf-8")
+    return path
+
+
+def parts_of_page(count, address, beside=False):
     rows, played = [row(number).to_page() for number in range(count)], video()
     told = {
         part: [HOSTILE]
         for part in ("copied", "calibration", "copies", "detection", "mitigation", "inversion", "lacking", "repeated")
     }
-    text = render_page({
+    return {
         "verdict": VERDICT, "chance": list(chance_of(list(VERDICT["models"].values()))), "rows": rows,
         "models": {name: {"label": f"Model {name}", "prompted": True, "corpus": "x"} for name in "mn"},
         "to_fix": [{"clip_id": "t1", "file": HOSTILE, "action": "drop it", "reason": "so", "sample_name": "g1", "score": 0.9}],
@@ -90,9 +97,7 @@ def write_page(path, count, address, beside=False):
         "findings": told | {"held_out": {"m": [HOSTILE], "n": []}, "prompted": {"m": [HOSTILE]}},
         "pictures": {"scores": address("scores.png", PIXEL), "motion": address("motion.png", PIXEL)},
         "sheets": {"m": address("sheet-m.jpg", PIXEL), "n": ""},
-    })  # fmt: skip
-    path.write_text(text, encoding="utf-8")
-    return path
+    }  # fmt: skip
 
 
 @pytest.fixture(scope="module")
@@ -340,3 +345,23 @@ def test_a_print_has_all_rows_up_to_a_number_and_says_what_it_lacks(opened, tmp_
     long.emulate_media(media="print")
     assert long.locator("#table tbody tr").count() == 1000
     assert long.inner_text("#unprinted") == "3 further rows are not printed."
+
+
+def test_a_program_for_a_release_makes_a_page_from_rows_with_the_released_names(opened, tmp_path):
+    released = import_module("vidmem.exhibits.report_page")
+    samples = clip_table([clip_row({"kind": "files", "file": "out/1.mp4"}, clip_id="g1")])
+    scores = pd.DataFrame([{"clip_id": "g1", "metric": "gsscd", "value": 0.9, "match": "t1", "verdict": True, "view": "",
+                            "query_frame": 2, "reference_frame": 1}])  # fmt: skip
+    rows = released.sample_rows(["m"], [samples], [scores], {"content": "gsscd", "motion": "ofs_k"})
+    assert rows[0]["content"] == {"score": 0.9, "match": "t1", "verdict": True, "view": "", "frames": [1, 2]}
+    items = released.clip_records(pd.DataFrame([clip(1)]))
+    assert (items[0]["source"], items[0]["content_generated"]) == ("film", "g1")
+    to_fix = [{"clip_id": "t1", "file": "", "action": "drop it", "reason": "so", "generated": "g1", "score": 0.9}]
+    parts = {"rows": rows, "training": items, "to_fix": to_fix, "counts": released.clips_of_models(rows, VERDICT)}
+    (tmp_path / "report.html").write_text(released.render_page(parts_of_page(0, data_address) | parts), encoding="utf-8")
+    page = opened(tmp_path / "report.html")
+    unfold(page)
+    assert page.locator("#stage figure:not([hidden]) strong").all_inner_texts() == ["films/1.mp4", "out/1.mp4"]
+    assert page.locator("#table .hit").all_inner_texts() == ["0.900"]
+    assert "out/1.mp4" in page.inner_text("#clips")
+    assert "g1, 0.90" in page.inner_text("#fix")
