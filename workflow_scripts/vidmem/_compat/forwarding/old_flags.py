@@ -34,8 +34,10 @@ def _magnitude_steps(now: Any, table: pd.DataFrame, left_out: object = None) -> 
 
 
 CALLS: dict[str, Callable[..., Any]] = {
-    **dict.fromkeys(("scores.prompt_verdicts", "scoring.scores.prompt_verdicts"), _prompt_verdicts),
-    **dict.fromkeys(("detection.metric_case", "detection.evaluation.metric_case"), _metric_case),
+    "scores.prompt_verdicts": _prompt_verdicts,
+    "scoring.scores.prompt_verdicts": _prompt_verdicts,
+    "detection.metric_case": _metric_case,
+    "detection.evaluation.metric_case": _metric_case,
     "exhibits.detection.verdicts_of": _verdicts_of,
     "detection_plots.magnitude_steps": _magnitude_steps,
     "exhibits.detection.magnitude_steps": _magnitude_steps,
