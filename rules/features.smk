@@ -146,7 +146,7 @@ rule fit_background:
         metric=config["motion"]["metric"],
         background=config["motion"]["background"],
         listed=digest_files(*audit.background_files),
-        code=digest_of("fit_background"),
+        code=RECIPES["fit_background"],
     script:
         "../workflow_scripts/fit_background.py"
 

@@ -28,6 +28,8 @@ LONGEST_TEXT = 80
 """Characters up to which exact values are recorded as they are. Longer ones are recorded as a hash."""
 MACHINE_DEPENDENT = {"pixels", "fingerprint", "device", "gpu", "seconds"}
 """Columns and keys that are left out: hashes of pixels and of video files, and where and how long a job ran."""
+FROM_FLOATS = {"energy", "fields"}
+"""Columns of whole numbers that are computed from optical flow. They are compared within a tolerance, as floats are."""
 
 
 def fingerprint(values: Any) -> Fingerprint:
@@ -77,6 +79,8 @@ def table_parts(path: Path) -> Parts:
     for name in table.columns.difference([*MACHINE_DEPENDENT, *derivable_columns(table)]):
         if name == "provenance":
             yield from provenance_parts(table[name])
+        elif name in FROM_FLOATS:
+            yield name, table[name].astype(float)
         elif name == "value" and "quantity" in table:  # large quantities would hide a change of small ones
             for quantity, values in table.groupby("quantity")[name]:
                 yield f"value of {quantity}", values

@@ -103,7 +103,7 @@ def test_an_edit_repeats_cheap_stages_and_no_costly_stage_that_does_not_use_it(i
 @pytest.mark.parametrize(
     ("keys", "stages"),
     [
-        ({"motion": {"metric": "toy"}}, "train_index fill_index merge_index"),
+        ({"motion": {"metric": "toy"}}, "fit_background train_index fill_index merge_index"),
         ({"detection": {"baselines": ["toy"]}}, "probe_guidance fit_detectors"),
         (
             {"models": {"mine": {"pipeline": "ToyPipeline"}}},

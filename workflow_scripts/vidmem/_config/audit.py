@@ -49,6 +49,7 @@ RECIPES: dict[str, int | str] = {
     "list_negatives": 2,
     "fit_detectors": 4,
     "convert_model": 2,
+    "fit_background": "fdc83846c9d9",
     "train_index": "519eea05d17f",
     "fill_index": "7347eb6d2c18",
     "merge_index": "ee701a8650c4",

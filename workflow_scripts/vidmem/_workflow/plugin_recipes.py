@@ -13,7 +13,7 @@ from .._config.audit import RECIPES
 from .._models.families.records import FAMILIES
 from .._models.generation.detector_records import asked, need_attention, of_every_step
 
-INDEX_STAGES = ("train_index", "fill_index", "merge_index")
+INDEX_STAGES = ("fit_background", "train_index", "fill_index", "merge_index")
 GENERATION_STAGES = ("generate_clips", "mitigate_clips")
 MODEL_STAGES = ("convert_model", *GENERATION_STAGES, "probe_guidance", "invert_images", "probe_model")
 
