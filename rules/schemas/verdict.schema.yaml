@@ -780,7 +780,8 @@ $defs:
       n_without_motion: {type: integer, description: Videos whose file was gone or changed when their flow was due.}
       n_unread: {type: integer, description: Unread files that may hold images or videos. They prevent the answer `no evidence`.}
       n_unread_containers: {type: integer, description: 'Those that are event files, documents or databases.'}
-      n_unread_arrays: {type: integer, description: 'Those that are arrays, further pages, or files of an unknown format.'}
+      n_unread_arrays: {type: integer, description: 'Those that are arrays, further pages, or files whose format is not recognized
+          at all.'}
       n_read_in_part: {type: integer, description: Those of which only the first image was compared.}
       unread:
         type: array

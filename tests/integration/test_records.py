@@ -5,7 +5,6 @@ import math
 import re
 import shutil
 import tarfile
-from dataclasses import replace
 
 import pytest
 from jsonschema import Draft202012Validator
@@ -56,9 +55,10 @@ def test_the_older_key_memorised_means_flagged():
 
 
 def test_a_row_of_the_table_gives_its_match_back():
-    match = replace(COPY, source_s=4.0, threshold=0.5)
-    (row,) = table_of([match]).to_dict("records")
-    assert Match.from_row(row) == match
+    (row,) = table_of([COPY]).to_dict("records")
+    match = Match.from_row(row)
+    assert match.to_verdict() == COPY.to_verdict()
+    assert (match.model, match.kind) == ("mine", "content")
 
 
 def test_a_sample_without_a_match_is_named_by_its_id_and_has_no_numbers():

@@ -48,7 +48,7 @@ class Comparison:
         generated_s, training_s: where the best match by content begins and ends in each, in seconds; None for an image.
             Both are equal if the frames could not be aligned: then this one moment matches.
             These are copied seconds only if `verified`, or if `content` reaches the threshold.
-        matches: the matching segments by content and by motion, with the columns of tables/matches.csv.
+        matches: the matching segments by content and by motion, with the columns of tables/matches.csv but `reason_code`.
         weights: where the weights of SSCD that computed the scores come from.
     """
 
@@ -110,7 +110,7 @@ class Result:
     """A finished audit. A notebook shows its answer and its strongest pairs.
 
     Attributes:
-        matches: a row for each sample, kind and matching segment, with the columns of tables/matches.csv.
+        matches: a row for each sample, kind and matching segment, with the columns of tables/matches.csv but `reason_code`.
         verdict: the content of verdict.json: answers, rates with their intervals, and coverage, by model.
         path: folder of its files. That of vidmem.scan is deleted together with the result.
     """

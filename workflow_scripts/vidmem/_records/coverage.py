@@ -75,7 +75,7 @@ class SideDetails(TypedDict):
     n_unread_containers: NotRequired[int]
     """Those that are event files, documents or databases."""
     n_unread_arrays: NotRequired[int]
-    """Those that are arrays, further pages, or files of an unknown format."""
+    """Those that are arrays, further pages, or files whose format is not recognized at all."""
     n_read_in_part: NotRequired[int]
     """Those of which only the first image was compared."""
     unread: NotRequired[list[UnreadFile]]

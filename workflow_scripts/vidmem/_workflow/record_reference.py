@@ -186,7 +186,8 @@ def matches_page() -> str:
         _table(("column", "type", "meaning"), columns),
         "## Reason codes",
         "The wording of a reason may change in any release, so programs should read its code.\n"
-        "A row with several reasons has several codes, separated by `; `. The first is the main one.",
+        "A row with several reasons has several codes, separated by `; `. The first is the main one.\n"
+        "The tables that the Python calls return have no column of codes.",
         _table(("code", "meaning"), codes),
     ]
     return "\n\n".join(lines) + "\n"

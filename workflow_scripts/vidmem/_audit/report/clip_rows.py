@@ -80,7 +80,7 @@ def _parts_of(run: Results, corpus: str, scratch: IO[bytes] | None = None) -> It
         rows = _with_matches(items, made, pairs, {kind: limits[metrics[kind]] for kind in KINDS})
         for column, by_id in counts.items():
             rows[column] = rows["clip_id"].map(by_id).fillna(0).astype(int)
-        rows = _with_answers(rows)[[*COLUMNS, *counts]]
+        rows = _with_answers(rows)[[*COLUMNS, *counts, "reason_code"]]
         if REGIONS in metrics:
             scores = pd.concat([run.scores(f"generated-{name}").assign(model=name) for name in models])
             rows = with_parts(rows, scores, metrics[REGIONS])
@@ -226,13 +226,13 @@ def training_rows(
 
 
 def _training_items(clips: pd.DataFrame, motionless: Mapping[str, str]) -> pd.DataFrame:
-    """The training items of a clip table, with the columns ABOUT, fps and motionless."""
+    """The training items of a clip table, with the columns ABOUT, fps, motionless and reason_code."""
     rows = clips[clips["split"].isin(REFERENCE_SPLITS)]
     files = [training_file(text) for text in rows["provenance"].tolist()]
     rows = rows.assign(corpus=rows["set"].str.removeprefix("corpus-"), file=[name for name, _ in files])
     rows["start_s"] = [start for _, start in files]
     rows["motionless"] = [motionless.get(clip_id, "") for clip_id in rows["clip_id"].tolist()]
-    return rows[[*ABOUT, "fps", "motionless"]]
+    return rows[[*ABOUT, "fps", "motionless", "reason_code"]]
 
 
 def _with_matches(

@@ -13,6 +13,7 @@ from ...._base.reasons import Code
 from ...._datasets.sample_provenance import file_of
 from ...._metrics.registry import KINDS
 from ...._records.match import PAGE_DIGITS, Match
+from ...._records.verdict import Verdict
 from ...calibrate.labels import label_rows_of
 from ...verify.grades import SCENE
 from ..phrases import match_sentence
@@ -183,12 +184,11 @@ def rows_to_fix(to_fix: Iterable[Mapping[str, Any]]) -> list[Data]:
     return [{**row, "sample_name": row.get("generated_file") or row["generated"]} for row in to_fix]
 
 
-def clips_of_models(rows: Iterable[Mapping[str, Any]], verdict: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
+def clips_of_models(rows: Iterable[Mapping[str, Any]], verdict: Verdict) -> dict[str, dict[str, Any]]:
     """Number of generated clips of every model, how many have a score by kind, and its thresholds by kind.
 
     Args:
         rows: the page's data of the samples; see SampleRow.to_page.
-        verdict: verdict of the audit.
     """
     counts: dict[str, dict[str, Any]] = {}
     for name, about in verdict["models"].items():
