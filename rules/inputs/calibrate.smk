@@ -5,8 +5,10 @@ from vidmem._base.code_location import library_of
 from vidmem._listing.source_names import column_of, setting_of
 
 SOURCES_SETTING = setting_of(config)
-# This module tells regularization images from training images. The rest of the listing reaches the rule through its inputs.
-REGULARIZATION_CODE = digest_modules(library_of(this_run.scripts), ["_listing/examples/trainer_folders"])
+# These modules tell regularization images from training images. The trainers' names of samples are left out on purpose:
+# they change often, and matter only for a trainer's samples inside a folder of regularization images.
+REGULARIZATION_MODULES = [f"_listing/examples/{name}" for name in ("trainer_folders", "set_files", "part_names")]
+REGULARIZATION_CODE = digest_modules(library_of(this_run.scripts), REGULARIZATION_MODULES)
 
 
 def digest_of_source_tables(wildcards):

@@ -9,12 +9,12 @@ import tarfile
 import pytest
 from jsonschema import Draft202012Validator
 
-from vidmem._audit.report.answer_words import ALL_KINDS, headline
+from vidmem._audit.report.answer_words import ALL_KINDS, headline, whole_answer
 from vidmem._audit.report.empty_audit import nothing_compared
 from vidmem._audit.report.match_rows import COLUMNS, table_of
 from vidmem._audit.report.notes import notes_on
-from vidmem._audit.report.outcome import outcome_of
-from vidmem._audit.report.summary import summary_lines
+from vidmem._audit.report.outcome import n_copies, outcome_of
+from vidmem._audit.report.summary import summary_lines, summary_of_audit
 from vidmem._records.match import Match
 from vidmem._tools.gate.limits import why_incomplete
 from vidmem._tools.gate.table import gate_table
@@ -84,6 +84,18 @@ def test_the_stored_verdicts_of_releases_fit_the_schema_and_keep_their_matches(s
         Draft202012Validator(verdict_schema()).validate(verdict)
         for stored in (match for model in verdict["models"].values() for match in model["content"]["worst"]):
             assert stored.items() <= Match.from_verdict(stored).to_verdict().items()
+
+
+def test_copies_get_no_heading_below_an_answer_that_ends_with_them(stored_verdicts):
+    endings = set()
+    for model in (model for verdict in stored_verdicts for model in verdict["models"].values() if n_copies(model)):
+        if "expected_by_chance" not in model["content"]["memorized"].get("test", ["expected_by_chance"]):
+            continue  # its release ended the sentence otherwise
+        for verbose, answer in ((False, headline(model, ["content"])[0]), (True, whole_answer(model, "content"))):
+            ends_with_copies = answer.endswith(("verified copy.", "verified copies."))
+            assert ("Copies:" not in summary_of_audit([model], ["content"], verbose)) == ends_with_copies, answer
+            endings.add((verbose, ends_with_copies))
+    assert endings >= {(False, True), (True, True), (True, False)}
 
 
 def with_mark(value, key=""):

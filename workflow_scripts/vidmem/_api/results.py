@@ -254,4 +254,4 @@ def _worst_matches(verdict: Verdict) -> pd.DataFrame:
                         more_versions=False,
                     )
                 )
-    return table_of(matches)
+    return table_of(matches).astype(dict.fromkeys(TEXTS, object))

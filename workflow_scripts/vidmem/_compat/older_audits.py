@@ -15,6 +15,7 @@ from .._records.compared import ComparedKind, ComparedModel, ComparedVerdict
 from .._records.match import Match
 from .._records.values import ComparedSide, Kind
 from .part_ids import whole_id
+from .verdict_codes import with_codes
 
 _Part = TypeVar("_Part", bound=Mapping[str, object])
 SIDES: tuple[ComparedSide, ...] = get_args(ComparedSide)
@@ -171,7 +172,7 @@ def has_named_prompts(model: ComparedModel) -> bool:
 
 def without_new_doubts(model: ComparedModel, before: ComparedVerdict) -> ComparedModel:
     """A model of the new verdict without what an older audit ignored: noise in few samples, unread files and sheets."""
-    if model.get("doubt_code") == NOISE_OF_FEW and not any(map(_knows_versions, before["models"].values())):
+    if with_codes(model).get("doubt_code") == NOISE_OF_FEW and not any(map(_knows_versions, before["models"].values())):
         model = {**model, "doubt": ""}  # both came after 0.5.0
     if "coverage" not in model or not model["training"]:
         return model

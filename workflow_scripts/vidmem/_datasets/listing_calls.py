@@ -29,5 +29,5 @@ def find_items(sources: list[dict], clip_ids: Collection[str]) -> list[tuple[dic
 
 
 def regularization_images(source: Mapping[str, Any]) -> list[str]:
-    """The clip ids of a source's regularization images. The rule find_sources has the digest of the module that tells them."""
+    """The clip ids of a source's regularization images. The rule find_sources has the digest of the code that tells them."""
     return _function("examples.trainer_folders", "regularization_ids")(source)

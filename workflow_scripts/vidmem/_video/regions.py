@@ -14,8 +14,6 @@ from .information import frame_information
 
 WHOLE = ""
 """Text of the box that is the whole frame."""
-WHOLE_PICTURE = "the whole picture"
-"""That box in words. Verdicts store them."""
 
 
 class Box(NamedTuple):

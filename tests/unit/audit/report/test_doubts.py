@@ -102,5 +102,6 @@ def test_a_gate_against_a_release_excuses_only_the_noise_that_it_did_not_judge(p
     )
     released = {"models": {"m": {}}}
     assert not without_new_doubts(new, released)["doubt"]
+    assert not without_new_doubts({"doubt": str(new["doubt"])}, released)["doubt"]  # 0.7.0 stored no code
     assert without_new_doubts(new, {"models": {"m": {"training_sources": {"n_versions": 0}}}})["doubt"]
     assert without_new_doubts(rough, released)["doubt"]

@@ -14,7 +14,6 @@ from ..._metrics.registry import metric_names, metric_of
 from .calibration import FLOOR, NEGATIVES
 from .thresholds import PAPER_THRESHOLD
 
-"""How the reason begins if a calibration has enough files, but too few sources."""
 _CEILING = 0.95  # resizing and compression alone leave a copy about this GSSCD
 _FEWEST_COPIES = 8
 _SIGNIFICANCE = 0.01  # a threshold that is raised in error hides half of the copied motion

@@ -22,7 +22,7 @@ from ..decide.recall import Recall
 from ..search.motion_rivals import LARGE_CORPUS
 from .notes import SAMPLE_LISTS, n_listed
 from .outcome import leading_answer, n_copies
-from .phrases import ONLY_PAIRS, ends, is_of_images, part_of, searched_share, unread
+from .phrases import ONLY_PAIRS, SIDES, ends, is_of_images, part_of, searched_share, unread
 
 ALL_KINDS: tuple[Kind, ...] = (*KINDS, REGIONS)
 SAYS = {
@@ -108,6 +108,15 @@ def whole_answer(model: ModelVerdict, kind: Kind) -> str:
     return f"{on_one_line(pooled_label(model))}, {kind}: {WORDS[model[kind]['answer']]}. {text}"
 
 
+def whole_answer_ends_with_copies(model: ModelVerdict, kind: Kind) -> bool:
+    """Whether the last words of whole_answer count the verified copies. A test of significance would follow them."""
+    by_kind = model[kind]
+    if by_kind.get("rule") != rules.verified_copies.__name__ or not _rests_on_memorized(by_kind):
+        return False
+    memorized, verified = by_kind["memorized"], by_kind["verified"]
+    return "p" not in verified and (memorized["count"] == verified["n"] or "test" not in memorized)
+
+
 def headline(model: ModelVerdict, kinds: Sequence[Kind]) -> list[str]:
     """The gravest answer on a model with its finding, and then a sentence for each further answer that adds something."""
     word, leading = leading_answer(model)
@@ -121,7 +130,7 @@ def headline(model: ModelVerdict, kinds: Sequence[Kind]) -> list[str]:
     return [f"{on_one_line(pooled_label(model))}: {WORDS[word]}{about}. {finding}", *further]
 
 
-def ends_with_copies(model: ModelVerdict, kinds: Sequence[Kind]) -> bool:
+def headline_ends_with_copies(model: ModelVerdict, kinds: Sequence[Kind]) -> bool:
     """Whether the last words of the headline count the verified copies, so that a list of them needs no heading."""
     content = model["content"]
     if leading_answer(model)[1] != "content" or _further_kinds(model, kinds):
@@ -133,7 +142,7 @@ def remarks(model: ModelVerdict, kinds: Sequence[Kind]) -> Iterator[str]:
     """Yield what a table of several models must add about one of them, a sentence or two at a time."""
     content = model["content"]
     for kind in answered_kinds(model, kinds):
-        is_said = kind != "content" and _is_inconclusive_alike(model[kind], content)
+        is_said = kind != "content" and _is_inconclusive_alike(model, kind, "content")
         if not is_said and (kind == REGIONS or model[kind]["answer"] == INCONCLUSIVE or not model["n_ok"]):
             yield _further_answer(kind, model[kind])
     if content["answer"] == NO_EVIDENCE and has_code(reason_of_answer(content), Code.OWN_PROMPTS):
@@ -152,7 +161,7 @@ def _further_kinds(model: ModelVerdict, kinds: Sequence[Kind]) -> list[Kind]:
     _, leading = leading_answer(model)
     covered = [leading, "motion"] if _includes_motion(model, kinds) else [leading]
     others = [kind for kind in answered_kinds(model, kinds) if kind not in covered]
-    return [kind for kind in others if not _is_inconclusive_alike(model[kind], model[leading])]
+    return [kind for kind in others if not _is_inconclusive_alike(model, kind, leading)]
 
 
 def _rests_on_memorized(by_kind: KindVerdict) -> bool:
@@ -189,13 +198,15 @@ def _includes_motion(model: ModelVerdict, kinds: Sequence[Kind]) -> bool:
     return motion.get("n_copies") == round(flagged["rate"] * flagged["n"]) == n_copies(model)
 
 
-def _is_inconclusive_alike(by_kind: KindVerdict, leading: KindVerdict) -> bool:
-    """Whether two answers are inconclusive for one reason, so that the first adds nothing to the leading one."""
-    rule = by_kind.get("rule")
-    is_for_one_reason = rule == rules.motion_of_doubtful_copies.__name__ or (
-        rule in _ABOUT_THE_DATA and rule == leading.get("rule")
-    )
-    return by_kind["answer"] == leading["answer"] == INCONCLUSIVE and is_for_one_reason
+def _is_inconclusive_alike(model: ModelVerdict, kind: Kind, leading: Kind) -> bool:
+    """Whether the answer on a kind is inconclusive for the reason of the leading answer, so that it adds nothing."""
+    if not model[kind]["answer"] == model[leading]["answer"] == INCONCLUSIVE:
+        return False
+    rule = model[kind].get("rule")
+    if kind == "motion" and rule == rules.unread_data.__name__ and "coverage" in model:
+        if any("n_without_motion" in model["coverage"][side] for side in SIDES):  # only motion lacks these videos
+            return False
+    return rule == rules.motion_of_doubtful_copies.__name__ or (rule in _ABOUT_THE_DATA and rule == model[leading].get("rule"))
 
 
 def _further_answer(kind: Kind, by_kind: KindVerdict) -> str:

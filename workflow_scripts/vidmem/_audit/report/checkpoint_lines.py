@@ -87,7 +87,7 @@ def _table_lines(run: RunVerdict, rows: Sequence[CheckpointRow]) -> list[str]:
 
 
 def _note_lines(run: RunVerdict) -> list[str]:
-    notes = run["notes"][1:]  # the first stands beside the answers
+    notes = [note for note in run["notes"] if note != NOT_MEASURED]  # that one stands beside the answers
     lines = [line for note in notes for line in wrapped(on_one_line(note, MAX_LETTERS), "  * ", "    ")]
     if run["command"]:
         lines.append(f"      {on_one_line(run['command'], MAX_LETTERS)}")

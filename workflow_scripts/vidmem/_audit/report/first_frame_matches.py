@@ -12,7 +12,7 @@ MIN_FRACTION = 1 / 3
 
 
 def first_frame_matches(findings: pd.DataFrame, samples: pd.DataFrame, training: pd.DataFrame) -> SomeOf | None:
-    """The key `first_frame_matches` of a model's verdict, from its findings and two clip tables; {} if there are few."""
+    """The key `first_frame_matches` of a model's verdict, from its findings and two clip tables; None if there are few."""
     rows = counted_rows(findings, "content")
     rows = rows[rows["flagged"] & (rows["started_from"] == "")]
     are_videos = rows["sample"].isin(_videos(samples)) & rows["source"].isin(_videos(training))

@@ -18,7 +18,14 @@ from ..._records.values import Kind
 from ..._records.verdict import ModelVerdict
 from ..decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, difference_interval
 from .answer_table import answer_table
-from .answer_words import ALL_KINDS, answered_kinds, ends_with_copies, headline, whole_answer
+from .answer_words import (
+    ALL_KINDS,
+    answered_kinds,
+    headline,
+    headline_ends_with_copies,
+    whole_answer,
+    whole_answer_ends_with_copies,
+)
 from .checkpoint_lines import MAX_LETTERS, checkpoint_paragraphs, run_answer_lines
 from .closest_pairs import Pair, closest_pairs, strongest_of
 from .notes import (
@@ -79,11 +86,14 @@ def summary_of_audit(models: Sequence[ModelVerdict], kinds: Sequence[Kind], verb
     sections = _sections(models, kinds, names_samples=verbose or len(models) == 1)
     if verbose:
         answers = full_answers(models, kinds)
+        last_kinds = answered_kinds(models[-1], kinds)[-1:]
+        are_copies_announced = any(whole_answer_ends_with_copies(models[-1], kind) for kind in last_kinds)
     else:
         answers = _headline_lines(models[0], kinds) if len(models) == 1 else answer_table(models, kinds)
         answers += [line for warning in warnings for line in wrapped(warning)]
-        if len(models) == 1 and not warnings and ends_with_copies(models[0], kinds) and sections and sections[0].lists_copies:
-            sections[0] = sections[0]._replace(heading="")
+        are_copies_announced = len(models) == 1 and not warnings and headline_ends_with_copies(models[0], kinds)
+    if are_copies_announced and sections and sections[0].lists_copies:
+        sections[0] = sections[0]._replace(heading="")
     pairs = [line for section in sections for line in _section_lines(section, len(models) > 1)]
     paragraphs = [
         [*run_answer_lines(models), *answers, *_part_lines(models), *pairs, *_note_lines(models, kinds, verbose)],

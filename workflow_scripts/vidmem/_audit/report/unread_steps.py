@@ -18,7 +18,7 @@ from ..._records.verdict import ModelVerdict
 
 
 def unread_steps(clips: pd.DataFrame, setting: str, model: ModelVerdict) -> PossibleSteps | None:
-    """The key `possible_steps`; {} if the user has stated a setting, or if most samples have a step.
+    """The key `possible_steps`; None if the user has stated a setting, or if most samples have a step.
 
     Args:
         clips: the clip table of the samples.

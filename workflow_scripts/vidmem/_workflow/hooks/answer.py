@@ -12,6 +12,7 @@ from ..._audit.report.empty_audit import nothing_compared
 from ..._base.identity import hash_text
 from ..._base.machine.system import relative
 from ..._compat.formats import current_verdict
+from ..._compat.verdict_codes import with_codes
 from ..._compat.wrong_models import wrong_samples
 from ..._config.audit import Audit, audited_keys
 from ..._config.first_look import VERBOSE
@@ -180,7 +181,7 @@ def _verbose_lines(verdict: Verdict) -> list[str]:
     from ..._audit.report.answer_words import ALL_KINDS
     from ..._audit.report.summary import summary_of_audit
 
-    models = list(verdict["models"].values())
+    models = [with_codes(model) for model in verdict["models"].values()]
     return (
         summary_of_audit(models, ALL_KINDS, verbose=True)
         if all("note_data" in model for model in models)
