@@ -54,8 +54,8 @@ $defs:
       motion: {type: string, description: The answer on motion.}
       regions: {type: string, description: The answer on regions.}
       n_compared: {type: integer, description: Samples that have a score by content.}
-      n_memorized: {type: integer, description: Those that are memorized.}
-      n_copies: {type: integer, description: Those that are verified copies.}
+      n_memorized: {type: integer, description: Samples that are memorized.}
+      n_copies: {type: integer, description: Samples that are verified copies.}
   AnswerSettings:
     type: object
     additionalProperties: false
@@ -343,7 +343,7 @@ $defs:
     required: [n, needs]
     properties:
       n: {type: integer, description: Real sources that the calibration had.}
-      needs: {type: integer, description: Those that its false-positive rate needs.}
+      needs: {type: integer, description: Real sources that its false-positive rate needs.}
       reason: {type: string, description: 'The reason, if there is another one than their number.'}
       reason_code: {type: string, description: The code of `reason`.}
   StoredMatch:
@@ -638,7 +638,7 @@ $defs:
         - {type: 'null'}
         description: Upper end of its interval.
       n: {type: integer, minimum: 1, description: Number of the real items.}
-      n_scored: {type: integer, minimum: 0, description: Those that have a score. The others are not flagged.}
+      n_scored: {type: integer, minimum: 0, description: Real items that have a score. The others are not flagged.}
       source:
         enum: [training]
         description: Present if training items stand in, each searched among the other sources. That happens if nothing is held
@@ -718,7 +718,7 @@ $defs:
     required: [n_clips, n_compared, absent]
     properties:
       n_clips: {type: integer, minimum: 0, description: Items that are listed.}
-      n_compared: {type: integer, minimum: 0, description: Those that could be compared.}
+      n_compared: {type: integer, minimum: 0, description: Items that could be compared.}
       absent:
         type: object
         additionalProperties: {type: integer, minimum: 1}
@@ -779,10 +779,10 @@ $defs:
         description: The twenty of them with the most seconds missing.
       n_without_motion: {type: integer, description: Videos whose file was gone or changed when their flow was due.}
       n_unread: {type: integer, description: Unread files that may hold images or videos. They prevent the answer `no evidence`.}
-      n_unread_containers: {type: integer, description: 'Those that are event files, documents or databases.'}
-      n_unread_arrays: {type: integer, description: 'Those that are arrays, further pages, or files whose format is not recognized
-          at all.'}
-      n_read_in_part: {type: integer, description: Those of which only the first image was compared.}
+      n_unread_containers: {type: integer, description: 'Unread files that are event files, documents or databases.'}
+      n_unread_arrays: {type: integer, description: 'Unread files that are arrays, further pages, or files whose format is not
+          recognized at all.'}
+      n_read_in_part: {type: integer, description: Files of which only the first image was compared.}
       unread:
         type: array
         items: {$ref: '#/$defs/UnreadFile'}
@@ -889,7 +889,7 @@ $defs:
     required: [n, found, mean_loss]
     properties:
       n: {type: integer, description: Copies that should be found.}
-      found: {type: integer, description: Those that were.}
+      found: {type: integer, description: Copies that were found.}
       mean_loss:
         anyOf:
         - {type: number}
@@ -911,7 +911,7 @@ $defs:
     required: [n, found]
     properties:
       n: {type: integer, description: Copies that should be found.}
-      found: {type: integer, description: Those that were.}
+      found: {type: integer, description: Copies that were found.}
   ReadAs:
     type: object
     additionalProperties: false
@@ -920,11 +920,11 @@ $defs:
       training:
         type: array
         items: {type: string}
-        description: Those of the training data.
+        description: Conventions of the training data.
       generated:
         type: array
         items: {type: string}
-        description: Those of the samples.
+        description: Conventions of the samples.
   Levels:
     type: object
     additionalProperties: false
@@ -965,7 +965,7 @@ $defs:
       changed:
         type: array
         items: {$ref: '#/$defs/ChangedPair'}
-        description: Those that differ from what vidmem found.
+        description: Decisions that differ from what vidmem found.
   ChangedPair:
     type: object
     additionalProperties: false
@@ -973,7 +973,7 @@ $defs:
     properties:
       kind: {type: string, description: '`content` or `motion`.'}
       generated_file: {type: string, description: 'The file of the sample, or its clip id.'}
-      training_file: {type: string, description: The same of the training item.}
+      training_file: {type: string, description: 'The file of the training item, or its clip id.'}
       was: {type: string, description: 'What vidmem found: `copy`, `same scene` or `unrelated`.'}
       now: {type: string, description: What the person decided.}
   CheckpointRow:
@@ -998,11 +998,11 @@ $defs:
         - {type: 'null'}
         description: Its epoch.
       samples: {type: integer, minimum: 1, description: Number of its samples.}
-      compared: {type: integer, minimum: 0, description: Those that have a score.}
-      copies: {type: integer, minimum: 0, description: Those that are verified copies.}
+      compared: {type: integer, minimum: 0, description: Samples that have a score.}
+      copies: {type: integer, minimum: 0, description: Samples that are verified copies.}
       new_copies: {type: integer, minimum: 0, description: The copies of items that the base model does not copy.}
       memorized: {type: integer, minimum: 0, description: 'Memorized samples, the copies included.'}
-      new_memorized: {type: integer, minimum: 0, description: Those that count against the training.}
+      new_memorized: {type: integer, minimum: 0, description: Memorized samples that count against the training.}
       flagged: {type: integer, minimum: 0, description: 'Samples that are flagged by content, the memorized ones included.'}
       copied_motion:
         anyOf:
@@ -1100,7 +1100,7 @@ $defs:
     required: [samples, copies]
     properties:
       samples: {type: integer, minimum: 0, description: Their number.}
-      copies: {type: integer, minimum: 0, description: Those that are verified copies.}
+      copies: {type: integer, minimum: 0, description: Samples that are verified copies.}
   SimilarityBaseline:
     type: object
     additionalProperties: false

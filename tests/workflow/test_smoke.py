@@ -66,8 +66,8 @@ def test_figures_are_pictures(smoke, name):
 
 
 def test_every_column_is_documented(smoke):
-    documented = (ROOT / "docs/reference/tables.md").read_text()
     for path in (smoke[0] / "results/smoke/tables").glob("*.csv"):
+        documented = (ROOT / "docs/reference" / ("matches.md" if path.name == "matches.csv" else "tables.md")).read_text()
         for column in pd.read_csv(path).columns:
             assert f"`{column}`" in documented, (path.name, column)
 

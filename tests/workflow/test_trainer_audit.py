@@ -1,18 +1,22 @@
 """A trainer's whole project as training data, from the command to the verdict; and shards that a release misread."""
 
 import contextlib
+import io
 import json
+import os
 import re
 import shutil
 
 import cv2
 import numpy as np
 import pandas as pd
+import pyarrow.parquet as pq
 import pytest
 import yaml
 
 from trainer_folders import animated, fill, grid, pan, photograph, view
 from vidmem._audit.report.phrases import lost_seconds
+from vidmem._base.checksums import sign_table
 from vidmem._cli.command import snakemake_call
 from vidmem._tools.gate.comparison import compare_verdicts
 from vidmem._tools.gate.limits import check_complete
@@ -57,7 +61,7 @@ def test_the_run_says_what_it_understood_and_what_it_did_not_read(audited):
 def test_one_unread_file_rules_out_no_evidence_and_holds_the_gate(audited):
     model = json.loads(json.dumps(audited[2]["models"]["sample"]))
     model |= {"training": {"n_clips": 1000, "n_compared": 999}}
-    assert "img/old.7z" in lost_seconds(model, 0.1, "content")[0]  # the rule unread_data then applies
+    assert "img/old.7z" in lost_seconds(model["coverage"], 0.1, "content")[0]  # the rule unread_data then applies
     model["content"]["answer"] = "inconclusive"
     (row,) = check_complete(audited[2] | {"models": {"sample": model}})
     assert "img/old.7z" in row["note"]
@@ -195,6 +199,13 @@ def test_only_misread_shards_are_read_again(project, run):
     (folder / READER).write_text(sound + AS_RELEASED)
     run(folder, *call)
     (folder / READER).write_text(sound)
+    for table in folder.glob("results/own/data/*/0.clips.parquet"):  # a release stored no codes
+        stored = table.stat()
+        clips, content = pq.read_table(table), io.BytesIO()
+        clips = clips.replace_schema_metadata(clips.schema.metadata | {b"vidmem_crc32": "0" * 8})
+        pq.write_table(clips.drop_columns(["reason_code", "reason_detail"]), content)
+        table.write_bytes(sign_table(content.getvalue()))
+        os.utime(table, ns=(stored.st_atime_ns, stored.st_mtime_ns))
     planned = re.findall(r"wildcards: .*corpus=([\w-]+)", run(folder, "-n", "--quiet", "host", *call).text)
     assert sorted(planned) == ["animated", "cut-out", "deep"]
 

@@ -26,7 +26,7 @@ SCHEMAS = [SCHEMA, ROOT / "rules/schemas/verdict.schema.yaml", *sorted(SECTIONS.
 KEYWORDS = set(
     "$schema $ref $defs title description type enum const default properties required additionalProperties propertyNames "
     "minProperties items minItems maxItems uniqueItems minimum maximum exclusiveMinimum exclusiveMaximum multipleOf pattern "
-    "minLength maxLength oneOf dependentRequired names kinds expert presets constants".split()
+    "minLength maxLength oneOf anyOf dependentRequired names kinds expert presets constants".split()
 )
 
 

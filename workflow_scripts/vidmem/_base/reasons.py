@@ -204,7 +204,7 @@ def reworded(reason: str, text: str) -> Reason:
 
 
 def joined(*reasons: str | None) -> str:
-    """Several reasons as that of one row; '' if all are empty. Of two details for one code, the first stays."""
+    """Several reasons as that of one row; '' if all are empty. The first detail of each code is kept."""
     given = [reason for reason in reasons if reason]
     if not given:
         return ""

@@ -37,7 +37,7 @@ class ScoreBaseline(ScoreRate):
     n: Positive
     """Number of the real items."""
     n_scored: Count
-    """Those that have a score. The others are not flagged."""
+    """Real items that have a score. The others are not flagged."""
     source: NotRequired[Literal["training"]]
     """Present if training items stand in, each searched among the other sources. That happens if nothing is held out, or
     if every held-out item is a leak."""
@@ -152,7 +152,7 @@ class Uncalibrated(TypedDict):
     n: int
     """Real sources that the calibration had."""
     needs: int
-    """Those that its false-positive rate needs."""
+    """Real sources that its false-positive rate needs."""
     reason: NotRequired[str]
     """The reason, if there is another one than their number."""
     reason_code: NotRequired[str]

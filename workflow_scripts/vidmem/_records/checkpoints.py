@@ -23,15 +23,15 @@ class CheckpointRow(TypedDict):
     samples: Positive
     """Number of its samples."""
     compared: Count
-    """Those that have a score."""
+    """Samples that have a score."""
     copies: Count
-    """Those that are verified copies."""
+    """Samples that are verified copies."""
     new_copies: Count
     """The copies of items that the base model does not copy."""
     memorized: Count
     """Memorized samples, the copies included."""
     new_memorized: Count
-    """Those that count against the training."""
+    """Memorized samples that count against the training."""
     flagged: NotRequired[Count]
     """Samples that are flagged by content, the memorized ones included."""
     copied_motion: NotRequired[int | None]
@@ -102,7 +102,7 @@ class Abandoned(TypedDict):
     samples: Count
     """Their number."""
     copies: Count
-    """Those that are verified copies."""
+    """Samples that are verified copies."""
 
 
 class SimilarityBaseline(TypedDict):

@@ -13,7 +13,7 @@ class TrainingItems(TypedDict):
     n_clips: Count
     """Items that are listed."""
     n_compared: Count
-    """Those that could be compared."""
+    """Items that could be compared."""
     absent: dict[str, Positive]
     """The others, by status."""
 
@@ -73,11 +73,11 @@ class SideDetails(TypedDict):
     n_unread: NotRequired[int]
     """Unread files that may hold images or videos. They prevent the answer `no evidence`."""
     n_unread_containers: NotRequired[int]
-    """Those that are event files, documents or databases."""
+    """Unread files that are event files, documents or databases."""
     n_unread_arrays: NotRequired[int]
-    """Those that are arrays, further pages, or files whose format is not recognized at all."""
+    """Unread files that are arrays, further pages, or files whose format is not recognized at all."""
     n_read_in_part: NotRequired[int]
-    """Those of which only the first image was compared."""
+    """Files of which only the first image was compared."""
     unread: NotRequired[list[UnreadFile]]
     """The first twenty unread files."""
     unsplit_sheets: NotRequired[SomeFiles]
@@ -192,7 +192,7 @@ class SelfTest(TypedDict):
     n: int
     """Copies that should be found."""
     found: int
-    """Those that were."""
+    """Copies that were found."""
 
 
 class KeyframeRecall(SelfTest):
@@ -219,9 +219,9 @@ class ReadAs(TypedDict):
     """The conventions by which files were read."""
 
     training: list[str]
-    """Those of the training data."""
+    """Conventions of the training data."""
     generated: list[str]
-    """Those of the samples."""
+    """Conventions of the samples."""
 
 
 class Levels(TypedDict):

@@ -52,7 +52,7 @@ class Outcome(TypedDict):
 
 
 class ModelOutcome(TypedDict):
-    """The answers on one model. Those on a kind may also be `not defined`."""
+    """The answers on one model. The answer on a kind may also be `not defined`."""
 
     answer: OverallAnswer
     """The first of these that holds by any kind."""
@@ -65,9 +65,9 @@ class ModelOutcome(TypedDict):
     n_compared: int
     """Samples that have a score by content."""
     n_memorized: int
-    """Those that are memorized."""
+    """Samples that are memorized."""
     n_copies: int
-    """Those that are verified copies."""
+    """Samples that are verified copies."""
 
 
 class AnswerSettings(TypedDict):
@@ -270,7 +270,7 @@ class Review(TypedDict):
     of: int
     """All decisions in the file of labels."""
     changed: list[ChangedPair]
-    """Those that differ from what vidmem found."""
+    """Decisions that differ from what vidmem found."""
 
 
 class ChangedPair(TypedDict):
@@ -281,7 +281,7 @@ class ChangedPair(TypedDict):
     generated_file: str
     """The file of the sample, or its clip id."""
     training_file: str
-    """The same of the training item."""
+    """The file of the training item, or its clip id."""
     was: str
     """What vidmem found: `copy`, `same scene` or `unrelated`."""
     now: str

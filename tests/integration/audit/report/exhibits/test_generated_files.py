@@ -108,7 +108,7 @@ def worst_of(provenances):
     training, made, scores = matched(provenances)
     findings = findings_from(pairs_of_scores(scores[scores["metric"] == "gsscd"], "content"))
     evidence = Evidence("content", findings, findings_from([]), IntervalRule())
-    return worst_matches(evidence, made.set_index("clip_id"), training.set_index("clip_id"))
+    return [match.to_verdict() for match in worst_matches(evidence, made, training)]
 
 
 def test_a_verdict_names_the_files_of_closed_models_only(tmp_path):
@@ -119,7 +119,8 @@ def test_a_verdict_names_the_files_of_closed_models_only(tmp_path):
     assert [match["generated_file"] for match in json.loads((tmp_path / "verdict.json").read_text())] == HOSTILE
     own = worst_of([OWN, "{}", json.dumps({"kind": "files"})])
     assert not any("generated_file" in match for match in own)
-    schema = yaml.safe_load((ROOT / "rules/schemas/verdict.schema.yaml").read_text())["$defs"]["kind"]["properties"]["worst"]
+    records = yaml.safe_load((ROOT / "rules/schemas/verdict.schema.yaml").read_text())["$defs"]
+    schema = records["KindVerdict"]["properties"]["worst"] | {"$defs": records}
     assert not list(Draft202012Validator(schema).iter_errors(worst))
     assert not list(Draft202012Validator(schema).iter_errors(own))
 
