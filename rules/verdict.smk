@@ -98,7 +98,8 @@ rule write_report:
     resources:
         **resources_of("write_report"),
     params:
-        settings={key: value for key, value in config.items() if key not in ("estimate", "obtain")},
+        # These keys change no finding. An estimate plans with another value of `fitted`, and would count this job as due.
+        settings={key: value for key, value in config.items() if key not in ("estimate", "obtain", "fitted")},
         listed=digest_files(*audit.label_files),
         code=digest_of("write_report"),
     script:
