@@ -99,7 +99,7 @@ class Cluster:
         self.has_accounting = has_accounting
         self.ports = dict(zip(("controller", "node", "accounting", "database"), free_ports(4)))
         self.daemons: dict[str, subprocess.Popen] = {}
-        for name in ("state", "spool", "bin"):
+        for name in ("state", "spool", "bin", "tables"):
             (folder / name).mkdir()
         self._configure()
         # The executor hides SLURM_CONF from its inner srun; a site has /etc/slurm/slurm.conf instead.
@@ -149,7 +149,10 @@ class Cluster:
             (self.folder / name).touch(0o600)
             (self.folder / name).write_text(text)
         database = ("--no-defaults", f"--datadir={self.folder}/database", "--user=root", "--skip-name-resolve")
-        subprocess.run(["mariadb-install-db", *database, "--skip-test-db"], check=True, capture_output=True)
+        # A server that starts deletes all temporary tables in its tmpdir, also those of another test process's server.
+        database += (f"--tmpdir={self.folder}/tables",)
+        installed = subprocess.run(["mariadb-install-db", *database, "--skip-test-db"], capture_output=True, text=True)
+        assert installed.returncode == 0, installed.stdout + installed.stderr
         address = ("--bind-address=127.0.0.1", f"--port={self.ports['database']}", f"--socket={self.folder}/database.socket")
         self.start("mariadbd", *database, *address, f"--init-file={self.folder}/user.sql", "--innodb-flush-log-at-trx-commit=0")
         wait_for(lambda: "ready for connections" in (self.folder / "mariadbd.out").read_text(), "MariaDB", 120)
