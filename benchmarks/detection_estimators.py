@@ -5,8 +5,8 @@
     python benchmarks/detection_estimators.py judge FOLDER --audit results/default:reference-text
 
 `predict` keeps both branches of the first steps of a sampler, for four noises a prompt or more. `judge` reads them, and the
-verdicts of audits about which prompts replay a clip. It writes estimators.csv into the folder. docs/results/detection has the
-tables.
+verdicts of audits about which prompts replay a clip. It writes estimators.csv into the folder.
+benchmarks/studies/detection has the tables.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """The guard's default detector against the content magnitude, from the tables of detection_prompts.py. It needs no model.
 
-    python benchmarks/detection_joint.py choose docs/results/detection/prompts-first.csv
-    python benchmarks/detection_joint.py measure docs/results/detection/prompts-retrained.csv
+    python benchmarks/detection_joint.py choose benchmarks/studies/detection/prompts-first.csv
+    python benchmarks/detection_joint.py measure benchmarks/studies/detection/prompts-retrained.csv
 
 `choose` prints the candidates and the one that the rule picks. `measure` prints the detectors of vidmem, with paired intervals.
 """

@@ -2,7 +2,7 @@
 
     python benchmarks/detection_steps.py results/default
 
-It generates the audit's samples again, and prints the figures on later steps in docs/results/detection/README.md.
+It generates the audit's samples again, and prints the figures on later steps in benchmarks/studies/detection/README.md.
 """
 
 from __future__ import annotations

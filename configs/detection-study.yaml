@@ -1,6 +1,6 @@
 # Which detector finds memorized prompts? It uses a second reference model, trained with another seed and split of the same videos.
 #   vidmem configs/detection-study.yaml -- train_reference     # trains the second model, which is not shipped
-# Choices tuned on the shipped model are evaluated here. Results and further commands: docs/results/detection.
+# Choices tuned on the shipped model are evaluated here. Results and further commands: benchmarks/studies/detection.
 run: detection-study
 preset: standard
 seed: 1

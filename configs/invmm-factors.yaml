@@ -1,6 +1,6 @@
 # What an inversion score depends on: training steps, duplication, samplers, conditioning, and the weight of the divergence.
 #   vidmem configs/invmm-factors.yaml -- inversion
-# Results: docs/results/invmm-factors.
+# Results: benchmarks/studies/invmm-factors.
 run: invmm-factors
 preset: standard
 seed: 0

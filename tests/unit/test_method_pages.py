@@ -9,7 +9,7 @@ import pytest
 ROOT = Path(__file__).resolve().parents[2]
 LIBRARY = "workflow_scripts/vidmem/"
 METHODS = sorted(page for page in (ROOT / "docs/reference/methods").glob("*.md") if page.stem != "index")
-NOTES = sorted((ROOT / "benchmarks").glob("*.md"))
+NOTES = sorted([*ROOT.glob("benchmarks/*.md"), *ROOT.glob("benchmarks/studies/*/*.md")])
 
 
 def prose_of(page: Path) -> str:
@@ -48,7 +48,7 @@ def test_the_index_of_the_benchmarks_links_to_every_note():
     assert set(NOTES) - {path for path, _ in links_of(index)} - {index} == set()
 
 
-@pytest.mark.parametrize("note", NOTES, ids=lambda note: note.name)
+@pytest.mark.parametrize("note", NOTES, ids=lambda note: note.relative_to(ROOT / "benchmarks").as_posix())
 def test_the_links_of_a_note_lead_to_files_and_headings(note):
     """Sphinx checks the anchors of docs/, but never reads the notes."""
     links = links_of(note)

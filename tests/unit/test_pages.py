@@ -7,7 +7,7 @@ import pytest
 import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
-PAGES = sorted([ROOT / "README.md", *(ROOT / "docs").rglob("*.md")])
+PAGES = sorted([ROOT / "README.md", *(ROOT / "docs").rglob("*.md"), *ROOT.glob("benchmarks/studies/*/*.md")])
 ALL_PAGES = [*PAGES, *(ROOT / name for name in ("CONTRIBUTING.md", "benchmarks/README.md", "results/README.md"))]
 SOURCE_PATH = re.compile(
     r"(?<![\w/.>-])(?:workflow_scripts|vidmem|_[a-z]+|rules|tests|benchmarks|configs|envs|docs)"

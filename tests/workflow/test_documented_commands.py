@@ -14,7 +14,7 @@ from vidmem._cli.arguments import WITHOUT_SNAKEMAKE, parse
 from vidmem._cli.command import snakemake_call
 from workflow_helpers import ROOT, SMOKE
 
-PAGES = sorted([ROOT / "README.md", *(ROOT / "docs").rglob("*.md")])
+PAGES = sorted([ROOT / "README.md", *(ROOT / "docs").rglob("*.md"), *ROOT.glob("benchmarks/studies/*/*.md")])
 NOT_PLANNED = ("--unlock", "--force", "--sdm")
 """Options of calls that are left out: one plans nothing, one names a file of the reader, and one asks for Conda."""
 

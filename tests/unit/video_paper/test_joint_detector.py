@@ -74,7 +74,7 @@ def test_a_joint_detector_needs_its_scales():
 
 @pytest.mark.parametrize("model", ["first", "retrained"])
 def test_the_study_states_the_areas_of_todays_joint_score(root, model):
-    folder = root / "docs/results/detection"
+    folder = root / "benchmarks/studies/detection"
     table = pd.read_csv(folder / f"prompts-{model}.csv")
     scores = guard_scores("joint", table, fit_scales(table.loc[table["copies"] == 0, ["content", "stability"]]))
     copied = table["gsscd"] >= 0.5

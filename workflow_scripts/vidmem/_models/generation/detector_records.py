@@ -95,7 +95,7 @@ class DetectorRecord:
 
 
 STABLE_FROM = 2.0
-"""Standard deviations above the negatives' mean from which stability raises the joint score (docs/results/detection)."""
+"""Standard deviations above the negatives' mean from which stability raises the joint score (benchmarks/studies/detection)."""
 STABILITY_WEIGHT = 2.0
 """What each further standard deviation of stability adds, in standard deviations of the mean magnitude of the frames."""
 
