@@ -2,6 +2,14 @@
 
 Statuses: gone (no file, but an address), missing (no file), mismatch (a file that differs from its list), recovered (a file
 found by its hash).
+
+Special cases:
+    * A duration differs from its list if it is off by more than 1 s plus 2 %. A listed duration that is no number is not
+      checked, as the reason notes.
+    * A listed hash is always checked, which costs one more read of the file or the tar member.
+    * Only a file with a listed SHA-256 or MD5 can be recovered. To find renamed files, set `recover` to the root. If that
+      folder is partly unreadable, the reasons of the lost files say so.
+    * A path that is too long or contains a NUL is `missing`, or `gone` if it has a URL.
 """
 
 from __future__ import annotations
@@ -24,7 +32,8 @@ from .items.places import PAGE, parse_part
 from .items.roles import NO_FOOTAGE
 from .layouts import LAYOUTS
 
-SLACK_S, SLACK_SHARE = 1.0, 0.02  # lists round durations to whole seconds; only some files count the last frame
+SLACK_S, SLACK_SHARE = 1.0, 0.02
+"""Seconds, plus a fraction, by which a duration may differ. Lists round to seconds, and some files omit the last frame."""
 TELLING = ("mismatch", "skipped", "undecodable", "missing")
 """Statuses of an item's places, the most telling first: with several places, most of them usually have no file."""
 LOST = ("missing", "undecodable")

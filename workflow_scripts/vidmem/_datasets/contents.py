@@ -45,8 +45,9 @@ MARKED = 16
 MOMENTS = np.linspace(0, 1, 64).tolist()
 """Fractions of its length at which a video is compared with another form of it."""
 MEAN_THUMBNAIL_DIFFERENCE = 5
+"""Grey levels by which the thumbnails of two encodings of a frame may differ on average."""
 MAX_THUMBNAIL_DIFFERENCE = 32
-"""Grey levels by which the thumbnails of two encodings of a frame may differ: on average, and anywhere."""
+"""Grey levels by which the thumbnails of two encodings of a frame may differ at any pixel."""
 
 
 def content_at(place: Place, look: Look = USUAL) -> Content:

@@ -1,6 +1,17 @@
 """Items of a corpus, listed from folders and list files without opening the footage.
 
 Standard library only: the workflow lists a corpus to know which of its shards changed.
+
+Special cases:
+    * With `windows`, the first window begins at `start_s` and the last ends with the video. They overlap in a short video,
+      and leave gaps in a long one.
+    * The first window keeps the clip's id, and the ids of the others end in `-w2`, `-w3` and so on. Held-out videos, images
+      and recorded games give one clip.
+    * A window that a short video does not need is `skipped`. If the duration is unknown, only the first window is read.
+    * `estimate.clips` and `corpus_status.csv` count windows, so a video that is `gone` has a row for each. A download that
+      the list marks as failed has one.
+    * In calibration, matches between windows of one video are no false positives. In prompt curation, a video counts once,
+      with the near-duplicates of its first window.
 """
 
 from __future__ import annotations

@@ -2,6 +2,13 @@
 
 Whether an item belongs to it depends only on its listed name and on the seed. A part by `repeated_captions` is chosen in
 the module of that name, and kept in the same way. Standard library only.
+
+Special cases:
+    * A hash of `fraction_seed` and an item's listed name decides. So the order of the list does not matter, and the size of
+      the part is approximate.
+    * Missing files lower the fraction that the answer states, which is `coverage.part` in `verdict.json`. `vidmem gate`
+      refuses to compare verdicts of different fractions or seeds.
+    * For a part of the kind `webdataset`, only the first start of a run lists all tars.
 """
 
 from __future__ import annotations

@@ -3,6 +3,12 @@
 The fetch stage stores a snapshot of the pinned commit in the cache of huggingface_hub, with the repository's list of files.
 Other jobs only read the cache and download nothing. They compare the snapshot with the list each time, so that an incomplete
 snapshot is never taken for a whole one.
+
+Special cases:
+    * `vidmem fetch` also downloads the patterns in the key `fetch`, the Parquet file beside a tar, and UCF-101's test list.
+    * A job stops if a file is missing from the cache or has another size.
+    * A cache that was filled manually, or by huggingface_hub before 2.4, lacks the repository's list of files and is refused.
+      Fetch once, or copy the files elsewhere and leave out `repository`.
 """
 
 from __future__ import annotations

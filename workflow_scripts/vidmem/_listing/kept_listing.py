@@ -1,6 +1,9 @@
 """Listings of large corpora, kept on disk: a list is read once, and a job reads the lines of its own shard.
 
 Standard library only: the workflow lists a corpus to know which of its shards changed.
+
+Special cases:
+    * A list of 200,000 lines or more, and any part of a published list, is kept in `results/<run>/lists/` until it changes.
 """
 
 from __future__ import annotations

@@ -1,6 +1,11 @@
 """List a user's own footage: a folder, or a list with a row for each file.
 
 This module uses the standard library only, because the workflow lists a corpus to know which of its shards changed.
+
+Special cases:
+    * With the kind `images`, a text file becomes a `skipped` row, so point `path` at the images.
+    * Third-party copies of CelebA-HQ differ in their encoding. If that matters, give their hashes in a source of the kind
+      `list`.
 """
 
 from __future__ import annotations
@@ -39,7 +44,7 @@ SPLITS = ("member", "heldout", "image")
 
 
 def list_folder(source: dict, wanted: frozenset[str] = VIDEO_SUFFIXES | IMAGE_SUFFIXES) -> Iterator[Item]:
-    """Images and videos below a folder, sorted by name; docs/reference/folders.md has the rules.
+    """Images and videos below a folder, sorted by name; docs/reference/folders.md says what is read.
 
     Every other file becomes an item with a problem. So does a folder that may not be entered, and a link that points nowhere.
 

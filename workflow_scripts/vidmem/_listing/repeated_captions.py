@@ -1,6 +1,12 @@
 """The part of a published list that the key `repeated_captions` states: a few videos of each of its most repeated captions.
 
 It depends neither on the order of the list nor on which files are there. Standard library only.
+
+Special cases:
+    * A caption must occur at least twice. Captions are compared exactly, except for blanks around them.
+    * `prompts.rank: captions` orders the captions by their counts in the whole list. The signals of curated prompts count
+      only the part.
+    * A run counts the captions once, and again after a change of the list, the source or vidmem.
 """
 
 from __future__ import annotations

@@ -1,6 +1,11 @@
 """Open a file of footage with PyAV, and choose its main video stream.
 
 Only formats of footage are opened, and never a second file: a playlist or a script for FFmpeg is no footage, whatever its name.
+
+Special cases:
+    * Cover art and thumbnails are ignored. If a file has several video tracks, FFmpeg's choice is read, and the reason notes
+      their number.
+    * A playlist or a script for FFmpeg is `undecodable`.
 """
 
 from __future__ import annotations

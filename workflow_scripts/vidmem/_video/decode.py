@@ -122,7 +122,8 @@ def read_image(path: File, look: Look = USUAL) -> Footage:
 FIRST_ONLY = Reason(Code.NO_FURTHER_WINDOW, "the file does not say how long it lasts: only its first window is read")
 FEWER = Reason(Code.NO_FURTHER_WINDOW, "fewer windows cover the video")
 """Why a further window of a video is no clip."""
-WORTH = 0.05  # a further window has to add at least this share of its length as new footage
+WORTH = 0.05
+"""A further window is taken only if at least this fraction of it is new footage."""
 
 
 def read_windows(

@@ -1,4 +1,17 @@
-"""How a decoded frame is to be shown: its rotation, mirroring and pixel aspect ratio, and traits such as HDR."""
+"""How a decoded frame is to be shown: its rotation, mirroring and pixel aspect ratio, and traits such as HDR.
+
+Special cases:
+    * The display matrix or the EXIF orientation is applied, rounded to quarter turns. Borders that an MP4, MOV or Matroska
+      file hides are removed.
+    * `fit: crop` crops by the displayed shape, and stores square pixels. Pixel aspect ratios beyond 1:8, and changes in
+      mid-stream, are ignored.
+    * BT.601 and BT.709, in full or limited range and with 8 or 10 bits, become 8-bit RGB. FFmpeg assumes BT.601 if the file
+      says nothing.
+    * An interlaced video keeps both fields, and a stereo video both views that share a frame. HDR is not tone-mapped. The
+      clip's reason notes each of these.
+    * MV-HEVC is read by its first layer, and Dolby Vision by its compatible base layer. Profile 5 has none, so its colours
+      are wrong, as the reason notes.
+"""
 
 from __future__ import annotations
 

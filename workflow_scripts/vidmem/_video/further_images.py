@@ -1,4 +1,10 @@
-"""Say that a file which is read as one still has further images. Previews, gain maps and depth maps are none."""
+"""Say that a file which is read as one still has further images. Previews, gain maps and depth maps are none.
+
+Special cases:
+    * Only the first image is compared of a HEIC with several images, and of a stereo JPEG. The same holds for a TIFF stack in
+      a Parquet cell, in a source of the kind `webdataset`, or with another ending.
+    * The inventory names such a file, and it turns the answer *no evidence* into *inconclusive*.
+"""
 
 from __future__ import annotations
 

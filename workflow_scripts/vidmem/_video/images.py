@@ -1,4 +1,11 @@
-"""Decode an image to the pixels that a model was trained on: upright, on a background, and with 8 bits."""
+"""Decode an image to the pixels that a model was trained on: upright, on a background, and with 8 bits.
+
+Special cases:
+    * An image or a video with alpha is composited on white, also VP8 and VP9 in WebM. Its reason says so, or that the alpha
+      was lost.
+    * An image with 16 bits, 32 bits or floating-point numbers is stretched to full contrast if it uses less than a quarter of
+      its range, or exceeds the range. Hot pixels do not count.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,13 @@
-"""Find the packets of a video stream that are broken, or that follow lost packets."""
+"""Find the packets of a video stream that are broken, or that follow lost packets.
+
+Special cases:
+    * After a damaged or lost packet, frames count as damaged until the next keyframe. The zeros that an unfinished download
+      leaves count, too.
+    * In a transport stream, the joins between recordings are no damage. Nor are gaps of over three frames without a corrupt
+      packet.
+    * Most losses in ASF (WMV) go undetected, and so do some in MPEG program streams, WebM and FLV. So do losses inside one
+      JPEG, and other corruption than zeros if the decoder accepts it.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,15 @@
-"""A video as a row of frames: when each is shown, which are damaged, and where it ends."""
+"""A video as a row of frames: when each is shown, which are damaged, and where it ends.
+
+Special cases:
+    * Frames are selected by their presentation times, also at a variable frame rate or in slow motion.
+    * Frames that an edit list hides are not read, and time counts from the first visible frame. A change of speed in an edit
+      list is only noted in the clip's reason.
+    * If timestamps jump back by more than half a second, a new recording begins, and is appended. After a smaller jump, the
+      frame is shown at once.
+    * During a gap, the preceding frame is held. The reason notes gaps of over a second.
+    * The duration is that of the frames, not of the sound. A listed duration may match either.
+    * A truncated file gives the frames that remain, and the reason notes their number.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,11 @@
 """Limits on the size of images and frames.
 
-Below them a file is decoded within the 2,000 MB of a reading job. docs/reference/folders.md states them.
+Below them a file is decoded within the 2,000 MB of a reading job. docs/reference/folders.md states the main ones.
+
+Special cases:
+    * The limit on a decoder's memory admits 26 frames of 8K in 4:2:0, or 13 with 10 bits. A video whose decoder holds more at
+      once is `skipped`.
+    * If a video grows beyond a limit in mid-stream, its earlier frames are read, and its reason says where they end.
 """
 
 from __future__ import annotations

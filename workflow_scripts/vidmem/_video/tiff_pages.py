@@ -1,6 +1,12 @@
 """List the pages of a TIFF: all its images but thumbnails, pyramid levels and masks. Standard library only.
 
 Pillow walks all earlier pages to reach one, ends a damaged chain silently, and knows neither volumes nor ImageJ's large stacks.
+
+Special cases:
+    * Pages may differ in size. Pages that are marked as thumbnails, pyramid levels or masks are ignored.
+    * Each slice of a volume and each grey channel is an image. Three interleaved channels are read as colours.
+    * Pages may hold integers or floating-point numbers of up to 64 bits. Each is scaled as a file of its own would be, unless
+      `--levels` states a range.
 """
 
 from __future__ import annotations
@@ -18,9 +24,11 @@ from .tiff_planes import Planes
 
 TIFF_ENDINGS = (".tif", ".tiff")
 MAX_PAGES = 1_000_000
+"""Most pages of a TIFF that are read."""
 REDUCED = 1
+"""Flag of a directory that holds a thumbnail or a pyramid level."""
 MASK = 4
-"""Flags of a directory. A mask has the same number as its photometric interpretation."""
+"""Flag of a directory that holds a mask. Its photometric interpretation has the same number."""
 MIN_WIDTH = 16
 """Pages that are narrower, but not lower, are the rows of an image: tifffile stores [H, W, 5] as H pages."""
 

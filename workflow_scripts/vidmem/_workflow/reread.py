@@ -1,6 +1,10 @@
 """Whether files that a finished shard could not read, or may have misread, are read otherwise now.
 
 Only these files are tried. Most are damaged and fail again. Then their shard stays, with all that was computed from it.
+
+Special cases:
+    * After an update of vidmem, a corpus of over 200,000 items tries 20 undecodable files again for each cause of failure.
+      It tries the others only if one of these can be read.
 """
 
 from __future__ import annotations

@@ -2,6 +2,14 @@
 
 A job looks its videos up in the pieces of earlier jobs, extracts the others, and then writes the shard from both.
 The pieces of a job lie in extracted/<set>/<kinds of features>/<shard>-of-<shards>/ among the results of the run.
+
+Special cases:
+    * Finished shards are kept for a growing corpus only if a source states `fraction` or `repeated_captions`. This needs no
+      feature cache, and works when the number of shards grows. The features equal those of a fresh run.
+    * A file system without hard links stores these features twice.
+    * A smaller fraction discards the features of the videos that it leaves out. `--forcerun` extracts a finished shard again.
+    * Later steps still decode the few videos that they compare closely, such as matches, controls and the baseline.
+    * A corpus that stores its frames, by `coverage: windows` with `keep_frames: true`, is read again, shard by shard.
 """
 
 from __future__ import annotations

@@ -2,6 +2,14 @@
 
 A text that was decoded wrongly would be searched for and generated as if somebody had written it. So a text is decoded without
 doubt, or it is left out and the row says why. Standard library only.
+
+Special cases:
+    * A caption may be in UTF-8, in UTF-16, in UTF-32 with a byte-order mark, or in Windows-1252 if it looks like Latin text.
+      Any other encoding gives no caption, with a reason.
+    * The guess can be wrong. Windows-1250 may pass for Windows-1252, and one or two Chinese characters may be valid UTF-8.
+    * A caption with control characters or other signs of a wrong decoding, such as U+FFFD, is dropped. Such a prompt is
+      `skipped`. The reason names the character.
+    * In a `.json` file, a number is read as text, and a list of texts gives its first. Other types give no caption.
 """
 
 from __future__ import annotations

@@ -1,4 +1,10 @@
-"""Which axes of an array are its items, frames, rows, columns and channels."""
+"""Which axes of an array are its items, frames, rows, columns and channels.
+
+Special cases:
+    * In flat rows such as `[N, 3072]`, the values show whether the colours lie in planes or side by side.
+    * The first axis is taken for time if the images drift along it. If they are alike along it but do not drift, they are
+      compared as images. The answer *no evidence* then becomes *inconclusive*, until `--axes` says what they are.
+"""
 
 from __future__ import annotations
 

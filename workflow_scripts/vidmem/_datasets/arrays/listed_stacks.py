@@ -1,4 +1,8 @@
-"""Read an image that a list names as stack.npy#3."""
+"""Read an image that a list names as stack.npy#3.
+
+Special cases:
+    * If a list names an image as `stack.npy#3`, the range of that stack is judged alone, and is not printed.
+"""
 
 from __future__ import annotations
 

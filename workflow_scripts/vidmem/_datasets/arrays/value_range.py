@@ -1,4 +1,14 @@
-"""Decide which values of arrays are black and white, once for a whole set, and convert frames to bytes."""
+"""Decide which values of arrays are black and white, once for a whole set, and convert frames to bytes.
+
+Special cases:
+    * Outliers do not count, and overshoot by up to a quarter of the range is clipped.
+    * An array gets a range of its own only if its type or its values rule out that of the other arrays.
+    * Floats that fill little of -1 to 1 are read in this range, which is marked as uncertain. The range -0.5 to 0.5 must be
+      met exactly.
+    * A stated mean and standard deviation may have one number or three. If one exceeds 1, they refer to values from 0 to 255.
+    * Arrays of `uint8` ignore `--levels`. If the values contradict the option, the answer says so, and which range was used.
+      `verdict.json` keeps the range under `levels`.
+"""
 
 from __future__ import annotations
 

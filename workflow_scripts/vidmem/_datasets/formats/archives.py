@@ -1,6 +1,14 @@
 """Zip and tar files, also tars that were joined with cat, read where they lie. Standard library only.
 
 No name of a member becomes a path on a disk.
+
+Special cases:
+    * Each job unpacks a compressed tar into a temporary file.
+    * Tars that were joined with `cat` are read whole. If a later tar repeats a name, its members lie below `tar 2/`, `tar 3/`
+      and so on.
+    * If zips were joined, only the last is read. Such a file counts as damaged, and so does a tar with a hole of zeros.
+    * A member that unpacks to more than its stated size is `undecodable`.
+    * A member whose path exceeds the limits is read under a name without the middle of the path.
 """
 
 from __future__ import annotations
@@ -30,8 +38,9 @@ LARGEST_MEMBER = 10**9
 """Most bytes of a member, which is decoded from memory."""
 LARGE_MEMBER = Reason(Code.LARGE_MEMBER, f"a member of more than {LARGEST_MEMBER / 1e9:g} GB: unpack its archive")
 MAX_DEPTH = 100
+"""Most parts of a member's path. The cost of a listing grows with their square."""
 MAX_PART = 1024
-"""Most parts of a member's path, and most characters of a part. The cost of a listing grows with their squares."""
+"""Most characters of one part of a member's path. The cost of a listing grows with their square."""
 Part = TypeVar("Part", str, list[str])
 FAULTS = (OSError, EOFError, ValueError, RuntimeError, zipfile.BadZipFile, tarfile.TarError, zlib.error, lzma.LZMAError)
 """What the libraries raise on a damaged file. An unknown compression and a missing password are RuntimeErrors."""

@@ -2,6 +2,9 @@
 
 A file is a series of records: a length, its checksum, an Event as a protocol buffer, and its checksum.
 Source: record_writer.py, event.proto, summary.proto and tensor.proto of TensorBoard.
+
+Special cases:
+    * The checksums of the records' lengths are verified, but not those of their contents.
 """
 
 from __future__ import annotations

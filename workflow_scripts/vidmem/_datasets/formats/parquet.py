@@ -25,10 +25,15 @@ CAPTION_COLUMNS = ("caption", "text", "prompt", "label", "fine_label")
 def list_parquet(source: dict) -> Iterator[Item]:
     """Rows of Parquet files as the hub stores them.
 
-    One column holds the footage, as bytes or as structs with bytes. Another column may hold captions or labels.
-
-    A file is member if its name starts with train, and held out if it starts with test or val. Otherwise the innermost folder
-    with a name such as train or test decides; the source's path counts, too. Without such a folder the source's split holds.
+    Special cases:
+        * The kind `parquet` reads one column, while a folder reads all. It is `image`, `img`, `jpg`, `png`, `webp`, `video`
+          or `mp4`, and holds bytes or structs with `bytes`.
+        * Captions are in `caption`, `text`, `prompt`, `label` or `fine_label`. Numeric labels become the class names in the
+          Hub's metadata.
+        * A file is training data if its name starts with `train`, and held out if it starts with `test` or `val`.
+        * Otherwise the innermost folder with the name of a split decides, up to `path`. These names are `train`, `training`,
+          `test`, `testing`, `val`, `valid` and `validation`, also after `partial-`. Without such a folder, the source's
+          `split` applies.
 
     Raises:
         VidmemError: no such file, a damaged file, a file without a known column of footage, or a folder that may not be

@@ -2,6 +2,18 @@
 
 A listed path is never trusted: if it leads out of the folder of the source, its row gets a problem and is not read. Standard
 library only, except for lists in Parquet.
+
+Special cases:
+    * The parts of a list are read in the order of their names, without subfolders. `root` defaults to the folder of the list.
+    * The run stops if a list is empty or lacks a required column. It also stops if a folder of lists or Parquet files cannot
+      be entered or has a broken link, because the loss is then unknown.
+    * Repeated ids, absolute paths, and paths with `..` or a NUL are `skipped` and never opened. URLs are never opened either.
+      WebVid lists a few ids twice, with different captions.
+    * A video may have another ending than its list says, such as `.mkv` or `.webm`. The listed ending is tried first, then
+      `.mp4`.
+    * The optional columns `sha256` and `md5` give hashes, except for Kinetics. WebVid's list may also have `page_dir`,
+      `contentUrl` and `duration`, and OpenVid's `seconds`.
+    * If you download WebVid with video2dataset, have it write tars, and use the kind `webdataset`.
 """
 
 from __future__ import annotations
@@ -176,8 +188,11 @@ UCF_FILE = re.compile(r"v_([A-Za-z]+)_(g\d+)_c\d+\.avi")
 def list_ucf101(source: dict) -> Iterator[Item]:
     """UCF-101: the files of an official list, or all files in a folder of classes.
 
-    The files of trainlist01.txt are member, and those of the testlist01.txt beside it are held out. In a folder of classes all
-    files have the source's split, and what cannot be entered is an item with a problem. A scene is a group of a class.
+    Special cases:
+        * If `path` is the folder of classes in place of a list, all files have the source's `split`. A folder that cannot be
+          entered gets a row with the reason.
+        * The captions are the class names.
+        * The clips of a group are one scene. The run stops if the lists divide a group between training and held-out data.
 
     Raises:
         VidmemError: a line that names no file of UCF-101, or a scene that is both member and held out.
@@ -237,8 +252,14 @@ KINETICS_SPLITS = {"train": "member", "val": "heldout", "validate": "heldout", "
 def list_kinetics(source: dict, rows: Iterable[Row]) -> Iterator[Item]:
     """Kinetics: <root>/<label>/<youtube_id>_<start>_<end>.mp4. Times have six digits; a label has blanks or underscores.
 
-    A column split says whether a clip is member (train) or held out. Without this column the source's split holds. The files
-    may also lie without the folders of labels, and below a folder of the split.
+    Special cases:
+        * The times in a file's name have six digits, and a label may have blanks or underscores.
+        * The files may also lie without the folders of labels, and below a folder of their split. `val`, `validate` and
+          `validation` are equivalent there.
+        * The optional column `split` says whether a clip is training data or held out. Without it, the source's `split`
+          applies.
+        * Durations are not checked, because some genuine clips are shorter than ten seconds. The clips of one video are one
+          scene.
 
     Raises:
         VidmemError: an unknown split, or times that are no numbers.
@@ -275,9 +296,14 @@ def _split_folders(listed: str, split: str) -> list[str]:
 def list_laion(source: dict, rows: Iterable[Row]) -> Iterator[Item]:
     """LAION: a list of addresses, and the images that were downloaded from them.
 
-    An image lies at <root>/<first five characters of its key>/<key>.jpg, or at <root>/<key>.jpg. The list may be the data
-    set's own (URL, TEXT), or the list that img2dataset writes beside its images (url, caption, key, status, error_message). A
-    row whose download failed has the status gone, with the error as its problem.
+    Special cases:
+        * The list may be LAION's own, with `URL` and `TEXT`, or the one that img2dataset writes beside its images. The column
+          `key` may be called `hash`.
+        * An image lies at `<root>/<first five characters of its key>/<key>.jpg`, or at `<root>/<key>.jpg`. It may also be a
+          `.png` or a `.webp`.
+        * A row without a key is `gone`. So is a failed download, with its error as the reason.
+        * img2dataset's `sha256` describes the download. It is checked only if nothing was re-encoded, which an empty `width`
+          and `original_width` show. Other rows are `ok` with a note, and their hash can still recover an absent image.
     """
     root = root_of(source)
     for _, row in rows:

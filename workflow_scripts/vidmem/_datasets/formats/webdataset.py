@@ -74,18 +74,19 @@ Expected = tuple[tuple[str, str], ...]
 def list_webdataset(source: dict) -> Iterator[Item]:
     """List the samples in tar files. A sample consists of the members whose names agree up to the first dot, in any order.
 
-    A dot between two digits belongs to the name. The first video counts, or else the first picture. An ending with one dot goes
-    before one with several, such as .left.mp4. The item says how many others its sample has.
-
-    The caption is in .txt, or in .json as caption or text. Hashes are in .json.
-
-    img2dataset writes a Parquet file beside a tar (00000.tar, 00000.parquet). It also lists samples that are not in the tar,
-    and it has the hashes if the .json of a sample has none. video2dataset also leaves the texts of a failed download in
-    the tar. That sample is listed once.
-
-    Tars that were joined with cat are read whole. If a tar ends too early, its whole samples are listed. Every further
-    sample of the Parquet file becomes an item with a problem.
-    Without a Parquet file, one such item stands for the rest of the tar.
+    Special cases:
+        * The members whose names agree up to the first dot form one sample, wherever they lie in the tar. A dot between
+          digits belongs to the name, as in `clip_0.5.mp4`. A second `.jpg` of the same name starts another sample.
+        * A sample's first video is read, or else its first image. `.mp4` goes before `.left.mp4`. The reason counts the
+          others.
+        * The caption is the first line of the `.txt`, or `caption` or `text` in the `.json`.
+        * Hashes come from the sample's `.json`, or else from the Parquet file that img2dataset writes beside the tar. They
+          are checked only if nothing was re-encoded.
+        * A failed download in that Parquet file is `gone`. It is listed once, although video2dataset leaves its texts in the
+          tar. A listed sample that an intact tar lacks is `missing`.
+        * A damaged tar is read up to the damage, and its remaining downloaded samples are `undecodable`. Without a Parquet
+          file, one row stands for them all. One row also stands for the members beyond the limit of an archive.
+        * Tars that were joined with `cat` are read whole. Links and devices are `skipped`. A `.tar.gz` is refused.
 
     Raises:
         VidmemError: no tar, an empty one, or a compressed one.

@@ -1,4 +1,8 @@
-"""Guesses from the pixels of files, made once: every job lists a folder again. Standard library only."""
+"""Guesses from the pixels of files, made once: every job lists a folder again. Standard library only.
+
+Special cases:
+    * The guesses are kept in `guesses/` of vidmem's cache folder. You may delete it.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,18 @@
-"""Lists with a start and an end: each row is a segment of a video. Standard library only, until a video is opened."""
+"""Lists with a start and an end: each row is a segment of a video. Standard library only, until a video is opened.
+
+Special cases:
+    * The start may be in a column `start_s`, `start`, `start_time`, `start_sec`, `time_start`, `start_timestamp` or
+      `clip_start`, also with `begin` for `start`. The column of the end has `end` or `stop` in that place. `from_timestamp`
+      and `to_timestamp` work, too.
+    * Times are seconds, `MM:SS` or `HH:MM:SS.mmm`. Frames are counted from 0, at the rate in a column `fps`, or else at that
+      of the file.
+    * The frame at the end is not included. An empty end, or -1, is the end of the file. `duration` does not count beside
+      `start_s`.
+    * A row with a wrong time is read to the end of its file, and the inventory says so. A segment that begins after its
+      file's end is `undecodable`.
+    * The first segment or episode of a video has the clip id of the whole video. `--sources COLUMN` reads the row of each
+      segment.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,10 @@
-"""The batches of images or videos in one file of arrays, and which of its arrays cannot be read."""
+"""The batches of images or videos in one file of arrays, and which of its arrays cannot be read.
+
+Special cases:
+    * If a file has several batches, an image is named with its key: `mnist.npz/x_train#7`. In a configuration,
+      `only: [x_train]` reads just this array.
+    * Arrays of one shape are read alike, unless the values of one rule that out.
+"""
 
 from __future__ import annotations
 

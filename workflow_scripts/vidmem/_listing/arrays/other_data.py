@@ -1,4 +1,18 @@
-"""Which arrays are known to hold no images. Every other array is read, or named as not read."""
+"""Which arrays are known to hold no images. Every other array is read, or named as not read.
+
+Special cases:
+    * The values decide, so an array named `features` is read if it shows images.
+    * Weights and optimizer states are ignored if the file marks them as parameters, or if they have keys such as
+      `conv.weight` and `state/0/exp_avg`.
+    * Labels, embeddings, FID statistics and noise are ignored because they are too small for an image, or because
+      neighbouring values are unrelated.
+    * Random states are known by the layout of `torch.get_rng_state()`. A noise schedule is one row that only rises or falls.
+    * Masks, depth and flow are ignored if they have such a name and show no colour images. The inventory lists grey images
+      with such a name. Among samples, these count as not read.
+    * Latents have 4, 8, 12, 16, 32, 48 or 128 channels. They must be named as latents, as a cache, as `vae/`, or after an
+      image or a video. In real data, `[N, C, T, H, W]` with 8 or more channels needs no such name, nor do FastVideo's tables.
+    * A single image with the name of an image file is ignored if it lies among training data, or shows the same as that file.
+"""
 
 from __future__ import annotations
 

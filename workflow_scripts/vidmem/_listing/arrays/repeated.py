@@ -2,6 +2,14 @@
 
 Names and first images only propose what to compare. An item is a repeat only if all its pixels equal those of its original.
 Items are paired one to one, so an image that a model has made twice still counts twice.
+
+Special cases:
+    * If a folder of PNG files lies beside the `.npz` of its name, as DiT saves them, the files are read. The array adds only
+      the images whose files are gone.
+    * If `samples.npy` and `samples.pt` are equal, the first is read. Batches are read in place of their concatenation, and
+      unpacked files in place of their `.gz` or `.tar.gz`.
+    * A JPEG file and its array both count, because their pixels differ. So do two equal arrays of one format, and equal
+      samples of two checkpoints.
 """
 
 from __future__ import annotations

@@ -1,6 +1,10 @@
 """The files of arrays in a folder: which of them are opened, and the items that they hold.
 
 Standard library only, unless the folder has such a file.
+
+Special cases:
+    * A damaged file of arrays counts as not read. It is ignored if its name says weights or other data, because a trainer may
+      be writing it.
 """
 
 from __future__ import annotations

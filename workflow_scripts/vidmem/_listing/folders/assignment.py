@@ -2,6 +2,17 @@
 
 Files, arrays, columns of tables and logged images are judged together, by their paths. The first rule that applies counts, and
 `include` overrules them all. Standard library only, unless a rule has to look at pixels.
+
+Special cases:
+    * Among samples, a name such as `real`, `gt`, `ref`, `original`, `input`, `control`, `reconstruction`, `nearest` or
+      `train` marks real data, if it lies beside a name such as `fake`, `generated`, `pred` or `samples`.
+    * `cat_gt` beside `cat` is real data if most prompts have such a twin.
+    * Among training data, an array or a table such as `x_test` or `t10k-images` is held out if it lies beside one such as
+      `x_train`. `vidmem duplicates` and `vidmem split` take it for the other set.
+    * Among held-out data, `x_train` beside `x_test` is ignored. Among any real data, so is an array `fake` beside `real`.
+      Image and video files are searched even in a folder `fake/`.
+    * An entry that is left out counts neither as an item nor as unread. `verdict.json` lists those that were left out because
+      of their names under `coverage`.
 """
 
 from __future__ import annotations

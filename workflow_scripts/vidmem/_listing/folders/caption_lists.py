@@ -1,6 +1,10 @@
 """Find the lists in a folder that pair files with captions, and read them.
 
 This module uses the standard library only.
+
+Special cases:
+    * `videos.txt` or `images.txt`, with `prompts.txt`, may also lie in the folder above.
+    * A list may name a file without its folder, or by a path of another machine, if only one file fits.
 """
 
 from __future__ import annotations

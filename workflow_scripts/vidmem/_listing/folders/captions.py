@@ -1,4 +1,13 @@
-"""Captions of the files in a folder: their names, texts beside them, lists, or their own metadata. Standard library only."""
+"""Captions of the files in a folder: their names, texts beside them, lists, or their own metadata. Standard library only.
+
+Special cases:
+    * A folder of frames `walk/` takes its caption from `walk.txt` beside it, or from `caption.txt` in it. An array takes the
+      text beside it, or its own prompts.
+    * The prompt in an image's metadata is read from PNG files, and from ComfyUI's WebP files. A video takes the prompt of the
+      image with its name.
+    * The number in a folder name such as `10_name` is not read as repeats if it has a leading zero or more than three digits.
+      Nor are resolutions, days, or three or more folders with consecutive numbers.
+"""
 
 from __future__ import annotations
 

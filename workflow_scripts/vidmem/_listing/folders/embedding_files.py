@@ -1,4 +1,10 @@
-"""Which side files of a folder have images inside, as a PDF, a notebook or a database may. Standard library only."""
+"""Which side files of a folder have images inside, as a PDF, a notebook or a database may. Standard library only.
+
+Special cases:
+    * A file with images or videos inside counts as not read. Images in base64 count, and so do plots.
+    * Among training or held-out data, notebooks, annotations and documents such as `README` are ignored even if they have
+      images.
+"""
 
 from __future__ import annotations
 

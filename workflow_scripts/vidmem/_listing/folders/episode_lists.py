@@ -1,6 +1,12 @@
 """The split of a LeRobot data set: a list of episodes for each side. Such a list may stand for a folder in any command.
 
 In version 3 both sides share their files, so no folder of links could hold one side alone.
+
+Special cases:
+    * `vidmem split` also writes the episodes to `split.json`. For a side of up to 200 episodes, it prints the option
+      `--dataset.episodes=[...]`.
+    * In version 2, the two folders of the split also get the files of their episodes, and a copy of `meta`. In version 3 they
+      get none.
 """
 
 from __future__ import annotations

@@ -1,4 +1,9 @@
-"""Cut the videos of a folder into the segments that a list beside them states, such as metadata.csv."""
+"""Cut the videos of a folder into the segments that a list beside them states, such as metadata.csv.
+
+Special cases:
+    * Only `metadata.csv`, `.jsonl` and `.parquet` cut segments. To use a list of another name, give that list in place of the
+      folder.
+"""
 
 from __future__ import annotations
 

@@ -2,6 +2,13 @@
 
 The formats are those of lerobot/datasets/utils.py. In version 2 (lerobot 0.3), each episode has its own files. In version 3
 (lerobot 0.4), a file holds many, and meta/episodes says where each lies. Cameras of the type 'image' lie in the data tables.
+
+Special cases:
+    * A data set may lie at any depth, but not inside an archive. The cameras of an episode stay together in a split.
+    * Cameras of the type `image` are read as videos at the data set's rate. The frames that a recording leaves in `images/`
+      are ignored, as LeRobot's loader ignores them.
+    * An absent camera is `missing`. In version 2, an episode without any file counts as not downloaded, and is not listed.
+    * If the folder `meta` is wrong, incomplete or excluded, the videos are read as plain files, and the inventory says so.
 """
 
 from __future__ import annotations

@@ -1,4 +1,11 @@
-"""The samples in the event files of a folder, each named by its file, its tag and its step. Standard library only."""
+"""The samples in the event files of a folder, each named by its file, its tag and its step. Standard library only.
+
+Special cases:
+    * Event files among training or held-out data are ignored. So is one without images, even if it is cut off.
+    * A sample's name ends in `.png`, `.jpg` or `.gif`. Its index counts the images of that tag and step from 0.
+    * Images inside another kind of summary, such as a text, count as not read. So does a pointer of Git LFS.
+    * With `--follow`, an image is found within 30 seconds after the trainer has flushed it. New scalars start no work.
+"""
 
 from __future__ import annotations
 

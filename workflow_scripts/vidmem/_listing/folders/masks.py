@@ -1,6 +1,9 @@
 """Find the images and videos of a folder that are masks of other files, and so no training items.
 
 This module uses the standard library only, until a mask is opened.
+
+Special cases:
+    * A file such as `cat_mask.png` or `masks/cat.png` beside `cat.jpg` is ignored if it has few colours.
 """
 
 from __future__ import annotations

@@ -1,4 +1,17 @@
-"""The Parquet files of a folder that hold images or videos, as the Hub stores data sets. Each row is an example."""
+"""The Parquet files of a folder that hold images or videos, as the Hub stores data sets. Each row is an example.
+
+Special cases:
+    * A column is read if one of its first 16 files is an image or a video. A cell may hold bytes, a struct with `bytes`, or a
+      list of these.
+    * Rows are counted from 0. If a file has several such columns, an item is named with its column:
+      `train-0.parquet#7 (source)`.
+    * The class comes from a column `label`, `class` or `category`, with the names in the Hub's metadata.
+    * A column such as `mask` or `annotation` is ignored if its first image looks like a mask. `--include COLUMN` reads it.
+    * Folders named `test`, `validation` or `dev` are held out as such files are. `vidmem duplicates` reports their leaks.
+    * A cell with only a path is `missing`, and the path is not opened. A row without any file is `missing`, too.
+    * A Parquet file counts as not read if it is damaged, lies inside an archive, or has over 1 GB in a column of a row group.
+    * A single Parquet file whose first row names a file beside it is read as a list of files.
+"""
 
 from __future__ import annotations
 

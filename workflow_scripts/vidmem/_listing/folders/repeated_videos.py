@@ -1,6 +1,10 @@
 """Find the samples that were saved in several forms: as a video file, and as another one, as frames or in an array.
 
 Names only propose a pair, and the pixels decide. Standard library only, unless videos have several forms.
+
+Special cases:
+    * Among samples, `a.mp4` counts in place of `a.gif`, of the frames in `a/`, or of the same video in any array, if 64
+      frames differ only by compression.
 """
 
 from __future__ import annotations

@@ -1,6 +1,16 @@
 """Whether numbered images are the frames of one video: they are if they continue each other.
 
 This module uses the standard library only, until it has to look at pixels.
+
+Special cases:
+    * Images are photographs if their EXIF data states different times of capture.
+    * The test for frames is stricter for up to eight images, and for a camera's names such as `IMG_0001.jpg`.
+    * Images stay images if they have captions or prompts of their own, if they lie in a folder such as `10_name`, or if the
+      corpus has `frames: 1`.
+    * They also stay images if their numbers rise by more than 10, or count epochs, steps or seeds.
+    * A new prompt in the images' metadata begins a new video.
+    * Frames that are not taken for a film at 24 Hz get the rate at which vidmem samples videos, the key `fps`. So slice n of
+      a volume lies at second n / `fps`.
 """
 
 from __future__ import annotations

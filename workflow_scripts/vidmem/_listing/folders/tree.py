@@ -1,6 +1,11 @@
 """The files below a folder, with the members of its archives among them.
 
 This module uses the standard library only.
+
+Special cases:
+    * No folder is entered twice, even if several links lead to it. A link that points nowhere is `missing`, and a folder that
+      may not be entered is `skipped`.
+    * A member of an archive is named as a file in a folder is: `part.zip/cat.png`.
 """
 
 from __future__ import annotations

@@ -2,6 +2,10 @@
 
 `why_unread` knows formats by their names and first bytes, and embedding_files.py searches the files that pass.
 `why_unknown` then names whatever is not known to be something else. Standard library only.
+
+Special cases:
+    * A binary file of an unknown format counts as not read, unless its name says that it holds weights or other data.
+    * Logs, programs, sound, vidmem's own pages, and a camera's raw file beside its JPEG are ignored.
 """
 
 from __future__ import annotations

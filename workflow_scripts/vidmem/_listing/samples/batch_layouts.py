@@ -1,6 +1,14 @@
 """Choose the lattice in which a batch of samples was saved, by its writer and by the size of the training images.
 
 _video/lattices.py finds the lattices that the pixels of one file allow. Standard library only.
+
+Special cases:
+    * A saved batch needs no visible seams, so digits on black are split, too. Its tiles must be equal and fill the file
+      exactly, with at most 16 pixels of padding.
+    * Such tiles must also meet one of three conditions. They are arranged as by torchvision, TensorBoard or W&B; or they are
+      at least 16 squares; or they have about the size of the training images, which the key `training_sizes` can state. In
+      the last case, they may be as small as 8 pixels.
+    * The black cells with which `add_images` and `add_video` fill up a batch are no samples.
 """
 
 from __future__ import annotations

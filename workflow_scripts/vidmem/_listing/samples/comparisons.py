@@ -2,6 +2,10 @@
 
 It joins the input, the base model's sample, the checkpoint's sample and that of the EMA into one file, as far as each is
 configured, and may add a strip with the prompt. Standard library only, until a file has to be opened.
+
+Special cases:
+    * SimpleTuner's panels that are the same at every step are left out, and so is the strip with the prompt. Until there is a
+      second step, only the last panel is read. `--grid` overrules this.
 """
 
 from __future__ import annotations
@@ -20,8 +24,9 @@ from ..trainers.name_parts import EMA
 from .tiles import SHEETS, Tile
 
 SEPARATOR_PIXELS = 5
+"""Width of the line between two panels."""
 SEPARATOR_LEVEL = 200
-"""Width and grey level of the line between two panels."""
+"""Grey level of the line between two panels."""
 SEPARATOR_TOLERANCE = 8
 """Grey levels by which compression changes that line on average."""
 MIN_PANEL_PIXELS = 32

@@ -1,6 +1,11 @@
 """A folder of the images that an image-to-video model was given, and which of them each sample starts from.
 
 This module uses the standard library only, until a sample has to be matched by its pixels.
+
+Special cases:
+    * A sample's first frame may show its input cropped or stretched.
+    * An image counts as a sample's last frame if that frame shows it, unless some sample starts from the image.
+    * Later runs of the audit keep `--first-frames` until you give `--first-frames none`.
 """
 
 from __future__ import annotations

@@ -2,6 +2,22 @@
 
 A folder of samples names them in its metadata, or the key `first_frames` names a folder of them.
 This module uses the standard library only, until a file has to be opened.
+
+Special cases:
+    * The table that names the inputs is `metadata.csv`, `.tsv`, `.jsonl`, `.json`, `.parquet` or `.xlsx`. It may lie at any
+      depth, but not inside an archive. Its paths are relative to it.
+    * The column `input` may also have a name such as `input_image`, `first_frame`, `start_image`, `init_image` or
+      `conditioning_image`, with or without `_path` or `_file_name`. The column `last_frame` may have one such as `last_image`
+      or `end_image`.
+    * The columns `image`, `img`, `source_image`, `reference_image` and `ref_image` may mean something else. They count only
+      where they name one readable file.
+    * An input that is not at its path is looked up by name in the folder of first frames.
+    * If a row's sample is not at its path, the row applies to a sample of the same name. It does not if their folders differ,
+      as `step500/` and `step250/` do.
+    * An input in the folder of samples is no sample, unless the table gives it an input of its own. `--include` makes an
+      image beside a video a sample.
+    * The run stops before its first job if an input cannot be read, or if no sample fits the folder of first frames. A
+      missing last frame is only noted in the sample's reason.
 """
 
 from __future__ import annotations

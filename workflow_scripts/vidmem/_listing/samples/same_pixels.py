@@ -22,14 +22,17 @@ Crop = tuple[float, float, float, float] | None
 WHOLE, PART = "whole", "part"
 """How one sample lies in another: from its first frame to its last, or in fewer."""
 COLOUR_SIDE = 3
+"""Cells along a side of a frame. Their mean colours propose which samples to compare."""
 MAX_COLOUR_DIFFERENCE = 10
-"""Cells along a side whose mean colours propose a pair, and the grey levels by which these may differ."""
+"""Grey levels by which the mean colours of two forms of a sample may differ."""
 SIDE = 32
+"""Pixels along a side at which frames are compared."""
 IMAGE_DIFFERENCE = 3.0
-"""Pixels along a side at which frames are compared, and the grey levels by which two images may differ on average."""
+"""Grey levels by which two forms of an image may differ on average."""
 CHANGE_SHARE = 1 / 3
+"""Two forms of a frame may differ by this fraction of what their video changes. Draws of a calm scene differ little."""
 VIDEO_DIFFERENCES = (1.5, 5.0)
-"""Two frames may differ by this share of what their video changes, within these levels. Draws of a calm scene differ little."""
+"""Lower and upper bound, in grey levels, on the mean difference that two forms of a frame may have."""
 LOCAL_FACTOR = 8
 """All but a hundredth of the pixels differ by at most so many times that."""
 PROBED_FRAMES = 9

@@ -2,6 +2,18 @@
 
 It follows the cutting of tiles. Each sample absorbs at most one other of each form, and never one of its own form.
 So a model that draws one picture many times still shows as such. Standard library only, until a file has to be opened.
+
+Special cases:
+    * The answer names each form that is left out, and `--include FILE` has it counted. The form that counts takes over the
+      other's prompt and inputs, if it has none.
+    * A grid is a second form if most of its tiles show other samples. Its remaining tiles still count.
+    * Except for a grid, the two names must be related. One has all the words of the other, or they end in the same number, or
+      in consecutive numbers. So `raw_07.mp4` may pair with `raw_07_2x.mp4`, `raw_large_01.mp4`, `smooth_07.mp4` and
+      `raw_08.mp4`. A longer video may have any higher number.
+    * The pixels then decide. A video's first frame, its last, and half of the others must be in the second form. An upscaler
+      that redraws the image therefore gives a sample of its own.
+    * Files of one size and length repeat each other only under one name. Samples of two checkpoints or two prompts never do.
+    * A list of samples is not searched for second forms. Nor is a folder in which 200 evenly spread files all have one form.
 """
 
 from __future__ import annotations

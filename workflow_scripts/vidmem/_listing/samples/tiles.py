@@ -2,6 +2,19 @@
 
 This module uses the standard library only, until a file has to be opened.
 _video/sheets.py finds tiles by their visible seams, and batch_layouts.py chooses among the lattices of a batch.
+
+Special cases:
+    * A sheet is split where straight seams or even padding divide it into tiles of at least 24 pixels. Empty cells at the end
+      of a grid are left out.
+    * Strips of one colour with labels are left out, whether they lie at each tile or at an edge of the sheet. So an XY plot
+      or a figure of matplotlib is split, too.
+    * The tiles of a file count as samples of one prompt. They count as independent samples if the file has no prompt, and has
+      more than four tiles in several rows.
+    * An image stays whole if it resembles one of the first 2,000 training items of a source, such as a character sheet. The
+      key `unsplit` names such files.
+    * A file is named under `NOT SPLIT` if it looks like a sheet whose tiles cannot be located. Examples are a scaled sheet, a
+      strip as wide as three or more squares, and a file with the size of the other sheets in its folder. `verdict.json` has
+      them under `coverage.generated.unsplit_sheets`.
 """
 
 from __future__ import annotations

@@ -1,6 +1,21 @@
 """Find the weights that a trainer saved at the steps of its samples.
 
 No file is opened, and only a few folders are listed. In doubt no weights are named. Standard library only.
+
+Special cases:
+    * Weights are sought in the folder of a run's samples, and above it if that has a name such as `samples`. Folders such as
+      `checkpoints` and `save` in these places count, too.
+    * The known names are `cat-step00000500.safetensors` and `cat-000003.safetensors` of sd-scripts and musubi-tuner,
+      `cat_000000500.safetensors` of ai-toolkit, `save/*-save-500-3-20.safetensors` and the backups of OneTrainer,
+      `checkpoint-500/` of SimpleTuner and diffusers, `lora_weights/000500/` and `finetrainers_step_500/` of finetrainers, and
+      `ckpts/*-gs00500.safetensors` of EveryDream. The padding does not matter.
+    * The final `cat.safetensors` states no step, and is not named. Nor are weights that two runs could own, or a tensor of
+      samples.
+    * No weights are named for TensorBoard's samples, because many scripts log the epoch as the step. Those of wandb's samples
+      lie elsewhere, and are not found.
+    * If ai-toolkit saves two experts, the file for high noise is named.
+    * A later start overwrites the weights of the steps that it reaches. So a file is named only if its date shows that it was
+      saved with the samples. Without dates, it is named if no other known start may have reached its step.
 """
 
 from __future__ import annotations

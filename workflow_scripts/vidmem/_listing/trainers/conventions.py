@@ -1,6 +1,15 @@
 """The names that known trainers give their samples. Each is so distinct that one file is enough to recognize it.
 
 docs/reference/trainers.md has an example of each. Standard library only.
+
+Special cases:
+    * Earlier versions of sd-scripts put the time first, as in `cat_20230401120000_000500_00.png`. The names of musubi-tuner
+      end in `.mp4` or `_000.png`.
+    * `e000000` of `--sample_at_first`, and SimpleTuner's `benchmarks/base_model/`, are step 0, which may be the base model.
+    * A run with some samples by step and others by epoch gives two series, because the names do not say how long an epoch is.
+    * For sd-scripts, musubi-tuner and finetrainers, a run that begins above step 100,000 needs round or evenly spaced steps.
+      Other such numbers are taken for dates or seeds.
+    * The names in wandb's folder have no prompt.
 """
 
 from __future__ import annotations

@@ -16,8 +16,9 @@ from .name_parts import NameParts
 from .starts import MIN_RESTART_S
 
 ZONE_STEP_S = 900
+"""Time zones differ by multiples of so many seconds."""
 MAX_ZONE_DISTANCE_S = 26 * 3600
-"""Time zones differ by multiples of the first, and by at most the second."""
+"""Largest difference of two time zones, in seconds."""
 MAX_WRITING_S = 120
 """Time from naming a sample until its file is complete."""
 

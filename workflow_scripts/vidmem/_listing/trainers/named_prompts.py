@@ -1,4 +1,11 @@
-"""Which samples are of one prompt, where only their names tell it. Standard library only."""
+"""Which samples are of one prompt, where only their names tell it. Standard library only.
+
+Special cases:
+    * Samples without a caption are of one prompt if they share a folder such as `a red car/`, a number such as `prompt3`, or
+      the prompt in a known trainer's names. `sample-0` and `sample-1` count as two prompts.
+    * The prompt may stand between a size, a seed and a time, as in `t2v_1280*720_a_red_car_20260101_081026.mp4`, if other
+      files of this pattern have other sentences.
+"""
 
 from __future__ import annotations
 

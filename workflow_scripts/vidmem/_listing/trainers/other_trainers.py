@@ -1,6 +1,10 @@
 """Read the names of an unknown trainer: what stands before the step names the run, and what follows it the prompt.
 
 step_numbers.py finds the step. Standard library only.
+
+Special cases:
+    * If nothing follows the step, as in `cat_step500` and `dog_step500`, the texts before it are prompts. They name runs if
+      they have a word such as `run`, `lr` or `v2`.
 """
 
 from __future__ import annotations

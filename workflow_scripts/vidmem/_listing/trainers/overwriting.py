@@ -1,6 +1,11 @@
 """What a later start of a trainer has replaced: the weights of the steps that it reached, and the samples beyond a rollback.
 
 Standard library only.
+
+Special cases:
+    * After a rollback, the answer gives the number of abandoned samples, their copies and their weights.
+    * If a trainer samples the checkpoint that it resumes from, both sets of samples count, unless its weights were probably
+      saved again.
 """
 
 from __future__ import annotations

@@ -2,6 +2,10 @@
 
 Such a number advances while the rest of the name repeats. It may as well be a seed or a counter, so only the user can tell.
 Standard library only.
+
+Special cases:
+    * Names that only count from 0, such as `sample_0` to `sample_4`, are taken for counters, and get no hint.
+    * The answer prints the hint only if most samples have no step. `--sample-names none` turns it off.
 """
 
 from __future__ import annotations

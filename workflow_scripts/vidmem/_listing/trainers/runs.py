@@ -1,4 +1,11 @@
-"""Tell the training runs in one folder apart: by subfolder, name and EMA, and a restart by its times. Standard library only."""
+"""Tell the training runs in one folder apart: by subfolder, name and EMA, and a restart by its times. Standard library only.
+
+Special cases:
+    * Runs in subfolders are named like `lr1/cat` and `lr2/cat`. Runs that differ in EMA are named `cat`, and `cat (EMA)` or
+      `cat (no EMA)`.
+    * A run that goes on in a new folder, with a time or `version_1` in its name, stays one run.
+    * A trainer that continues from its last weights, but counts from 0, begins another run.
+"""
 
 from __future__ import annotations
 

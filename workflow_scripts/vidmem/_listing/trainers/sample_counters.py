@@ -1,6 +1,15 @@
 """Recognize the numbers by which a sampler divides the samples of one model among folders or arrays.
 
 They are as round and as evenly spaced as training steps, but they agree with the samples that they hold. Standard library only.
+
+Special cases:
+    * EDM's `001000/001002.png` has no step, because the files continue the number of their folder. The number in
+      `network-snapshot-005018/` above it is the step, and counts thousands of images.
+    * StyleGAN's `seed0001.png` and `00001/img00001002.png` have no step. Nor have guided-diffusion's
+      `samples_50000x64x64x3.npz`, or `class_100/`, `gpu_1/` and `samples_1000-1999.npz`.
+    * DiT's `DiT-XL-2-0400000-size-256-vae-ema-cfg-1.5-seed-0/` is of step 400000, if another folder has another step.
+    * `samples_0.pt`, `samples_500.pt` and `samples_1000.pt` are steps, unless the numbers are the lengths of the arrays, or
+      the indices of their first items.
 """
 
 from __future__ import annotations

@@ -1,6 +1,14 @@
 """Find the real images and videos that a trainer saves beside its samples.
 
 They are often training data, so each would count as a copy. Standard library only.
+
+Special cases:
+    * For finetrainers, the input and control images and videos are left out. For CogVideoX, the image with the name of a
+      video is. The input image of either counts as the given first frame.
+    * In wandb's folder, a file with the same hash at every step is left out, such as ControlNet's conditioning. This is
+      recognized only from the second step on.
+    * For the AnimateDiff family and VideoX-Fun, the training batch in `sanity_check/` is left out.
+    * `--include` reads these files. `--sample-names none` does not.
 """
 
 from __future__ import annotations

@@ -2,6 +2,18 @@
 
 One name rarely tells: `steps30` may count denoising steps, and `cat-500` may be a seed. So each number is judged together
 with those at the same place in the other names. In doubt it is no step. Standard library only.
+
+Special cases:
+    * A number after `checkpoint`, `ckpt`, `network-snapshot`, `global_step` or `epoch` counts unless it is a date.
+    * A number after `step` or `iter` counts if it is 0, is padded to four digits, exceeds 150, or advances evenly by more
+      than 1.
+    * A number after `gs` or `it` counts if it is padded, or if it changes and exceeds 150.
+    * A number beside `steps`, as in `cat_500steps.png`, counts if it exceeds 1,000. It also counts if it advances evenly
+      beyond 150, in names without a setting such as `cfg7`.
+    * A number without a word, as in `500/0.png` or `sample_500_0.png`, counts if it advances from the start by a multiple of
+      50. That takes two folders or three steps.
+    * `0009.png`, `0019.png` and `0029.png` are the epochs of diffusers' tutorial. That takes three files.
+    * Dates, resolutions and counters such as `ComfyUI_00500_` are no steps.
 """
 
 from __future__ import annotations

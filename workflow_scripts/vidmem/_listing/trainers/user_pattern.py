@@ -1,4 +1,9 @@
-"""Read the names of samples by a template or a regular expression of the user. Standard library only."""
+"""Read the names of samples by a template or a regular expression of the user. Standard library only.
+
+Special cases:
+    * A template may leave out the suffix and the folders. A regular expression is searched for anywhere in the path.
+    * The audit stops before its first job if the pattern is malformed or matches no sample.
+"""
 
 from __future__ import annotations
 

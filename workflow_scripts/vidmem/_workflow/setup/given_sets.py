@@ -1,6 +1,11 @@
 """The sets that the paths after --training, --held-out and --generated stand for.
 
 Several paths become their common folder with the key `only`. Standard library only.
+
+Special cases:
+    * `audit.yaml` stores the common folder of several paths as `path`, and the files under `only`. Captions beside the files
+      are read, too.
+    * A last word such as `tables` stays a target of Snakemake, so write `./tables` for a folder of this name.
 """
 
 from __future__ import annotations

@@ -2,6 +2,17 @@
 
 A key is added only where it changes a listing, so that all other finished jobs keep their parameters.
 Standard library only, unless a guess has to look at pixels.
+
+Special cases:
+    * Training data, held-out data and samples are the three sides of an audit. A file belongs only to the innermost of their
+      folders that contains it, after links are resolved. The run adds it to `exclude` of the other side, and says so. If a
+      side has no file left, the run stops.
+    * An identical file at another path is compared as usual, and is reported as a copy.
+    * Sides may share a file of arrays if the arrays' names tell them apart. Training and held-out data may have segments or
+      episodes of one file, if each has its own list.
+    * Files that a list names are never excluded. If a list of samples names all files of a subfolder of the training data,
+      that subfolder is excluded from the training data. If it names other training files, these match themselves, and the run
+      warns of it.
 """
 
 from __future__ import annotations

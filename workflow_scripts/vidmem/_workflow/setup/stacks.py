@@ -1,6 +1,14 @@
 """Where every frame of a stack must be searched, because the other side consists of images.
 
 A video is searched by a keyframe in each second. The slices of a volume change too fast for that, so copies would be missed.
+
+Special cases:
+    * If the samples are mostly images, every frame is searched of the training videos that come from folders of frames or
+      from arrays. Each stays one training source.
+    * Likewise, every frame of such a sample is searched if the training items are images. Grey samples of this kind count as
+      images themselves.
+    * A stated `--frame-rate`, `--sequences always` or `every_frame: false` keeps the keyframes, which cost less. With
+      `--sequences never`, each numbered slice is an item.
 """
 
 from __future__ import annotations

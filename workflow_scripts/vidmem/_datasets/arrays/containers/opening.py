@@ -1,4 +1,11 @@
-"""Open a file of arrays, whatever its format, also if it is compressed or a member of an archive."""
+"""Open a file of arrays, whatever its format, also if it is compressed or a member of an archive.
+
+Special cases:
+    * The first bytes of a file show its format. Only the binary records of CIFAR and STL-10 need their original names.
+    * A compressed file is first unpacked into `TMPDIR`, and so are NumPy arrays inside a file of `torch.save`.
+    * A NumPy file may hold a saved dictionary or list, or several arrays in a row.
+    * A file that claims more data than it has is refused. Copy or download it again.
+"""
 
 from __future__ import annotations
 

@@ -2,6 +2,14 @@
 
 torch.save keeps the numbers of its tensors outside the pickle, in storages. They are members of a zip, or follow the pickle
 in the legacy format. For a tensor in a plain pickle, the storage is a string that holds a whole file of the legacy format.
+
+Special cases:
+    * Pickles of Python 2 and 3 are read. Tensors may come from any device, be views, or have the types bfloat16 and float8.
+    * Nested keys are joined by `/`. The first tensor of a `TensorDataset` under the key `train` is `train/tensors/0`.
+    * A tensor that repeats its numbers, as after `expand`, is refused. Call `.contiguous()` before you save it.
+    * A pickle with over 8 million instructions is refused. A tensor takes 30 to 90 of them, so stack your images into one
+      array.
+    * Long byte strings count as not read.
 """
 
 from __future__ import annotations
