@@ -1,4 +1,13 @@
-"""Whether an audit has a first pass, and what that changes. See docs/reference/methods/first-pass.md."""
+"""Whether an audit has a first pass, and what that changes. See docs/reference/methods/first-pass.md.
+
+Special cases:
+    * The total length of the training videos is estimated from eight files.
+    * Images get a first pass only on request, which also gives their run `coverage: whole`.
+    * A stored run keeps its choice until you give the other option, and `vidmem find` searches as its audit did. Together with
+      a configuration file, the option holds for that command only.
+    * Up to five times as many real videos are searched if they are shorter than the samples, and must be combined. Only a
+      quarter of the real videos serve to check the verifier, because that check sets no threshold.
+"""
 
 from __future__ import annotations
 

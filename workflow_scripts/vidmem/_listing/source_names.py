@@ -1,6 +1,20 @@
 """Which files are of one training source: one recording, person, patient or episode. Names, folders or a column tell.
 
 The key `training_sources` of a configuration, or --sources, says which of them. Standard library only.
+
+Special cases:
+    * `auto` recognizes the groups of UCF-101 (`v_Rowing_g04_c05.avi` is of `v_Rowing_g04`), the scenes of PySceneDetect
+      (`holiday-Scene-012.mp4`), and an id with a start and an end. The segments of a file, the cameras of an episode and the
+      columns of a row are one source, too.
+    * If over three quarters of the training files are cut from one film, `auto` makes each file a source of its own. Otherwise
+      too little would be left to compare or to hold out.
+    * With `files`, each segment of a file is a source, too. Only the rows of a list that differ in nothing but `start_s` stay
+      together.
+    * Any other plain word is read as the name of a column. Write `column:NAME` or `pattern:REGEX` if a value could be misread.
+    * A regular expression sees the name of a file, or its path if the expression has a `/`. Without groups, its whole match
+      counts.
+    * A file without a value is a source by itself. A setting that fits no file is refused.
+    * A stored audit keeps its setting, and a new setting reads no video again.
 """
 
 from __future__ import annotations

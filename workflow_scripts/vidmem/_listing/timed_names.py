@@ -1,4 +1,16 @@
-"""Find the recording from which a video was cut, by the time range in its name. Standard library only."""
+"""Find the recording from which a video was cut, by the time range in its name. Standard library only.
+
+Special cases:
+    * These names have an id and a time range: `abcDEF12345_000010_000020.mp4`, `talk_12.5-17.0.mp4`,
+      `talk-00.01.02.000-00.01.10.000.mp4` and `talk_3_0to120.mp4`. Times may also be written as `00-01-02`, `1:02`, `1m02s`,
+      `1500ms` or `start10_end20`.
+    * Plain numbers, as in `clip_01_05.mp4`, are times only after an id of YouTube.
+    * A label or a number after the times is ignored. But numbers before a label may be settings, as in `cfg_3.5_7.5_cat.mp4`.
+      So they are read as seconds only if the first number differs between most files of that id.
+    * The number of a cut, as in `talk_seg2_10s-20s.mp4` or `02_talk_10s-20s.mp4`, is ignored if the times advance with it.
+      Otherwise `talk_2` and `talk_3` stay two recordings.
+    * If no id comes before the times, as in `clip_10s-20s_talk.mp4`, the text after them is the id.
+"""
 
 from __future__ import annotations
 

@@ -20,7 +20,10 @@ from .overlays import EQUAL_CORRELATION, Overlay
 from .thumbnails import Geometry, Thumbnail, geometries
 
 CONCLUSIVE_INLIERS = 2 * MIN_INLIERS
-"""Inliers from which the mirror image is not tried, if the frames also exceed CONCLUSIVE_AGREEMENT."""
+"""Inliers from which the mirror image is not tried, if the frames also exceed CONCLUSIVE_AGREEMENT.
+
+Frames with so many are no flat drawings either. A small subject before a dark backdrop has more, and two flags have had 23.
+"""
 CONCLUSIVE_AGREEMENT = 0.5
 """Fraction of the detail that must agree for that."""
 MIN_WARP_SCALE = 0.15

@@ -30,13 +30,13 @@ MIN_MOVING_LEVELS = 2.5
 MIN_CHANGE_FRAMES = 4
 """Frames that both videos need before their changes are compared. Shorter ones are compared as still frames."""
 MIN_FRAME_CORRELATION = 0.75
-"""Correlation of the changes from which frames may be the same. Another sentence of one speaker has less."""
+"""Correlation of changes that the same frames need. A speaker's other sentences reach 0.65; a compressed repost had 0.73."""
 MAX_DISPLACEMENT = 0.06
-"""Pixels of the grid by which the moving parts of the same frames lie apart. Another repetition of an exercise has more."""
+"""Shift of the moving parts of the same frames, in pixels of 80 a side. Reposts have none, and other push-ups 0.07 or more."""
 MAX_UNSHARED = 0.35
 """Fraction of the movement at any one place that the same frames do not share. Copies by an autoencoder reach 0.29."""
 MAX_REPOST_UNSHARED = 0.22
-"""The same for two real files. Heavy compression reaches 0.17, and other sentences of one speaker come down to 0.27."""
+"""Fraction of movement that two duplicates do not share. Compression reaches 0.17; other sentences come down to 0.27."""
 PLACE_SIDE = 11
 """Side of the squares in which movements are compared, in pixels of the grid."""
 NOISE_CHANGE_LEVELS = 3.0

@@ -1,6 +1,16 @@
 """Calibration: scores, by the audit's own search, of clips that are known to have no true match among the references.
 
 A score of the audit is a maximum over all references. A threshold is therefore chosen on such maxima, not on scores of pairs.
+
+Special cases:
+    * The search of a negative skips its own source, its versions and overlaps, and the frames of templates. Training items that
+      merely look like it are not skipped, because a sample could match them, too.
+    * A video with only natural motion counts as a negative that never matches. One that is too short for a score does not
+      count.
+    * A control counts as found if its best match reaches the threshold, and is its original or a near-duplicate of that
+      (`calibration.duplicate`).
+    * If a corpus has several data sets in `sources`, each is also checked at a threshold that was calibrated on the others.
+    * A normalized score is the raw score minus `beta` times the mean of the query's `top` best scores against the background.
 """
 
 from __future__ import annotations
@@ -27,7 +37,8 @@ COLUMNS = [
 ]  # fmt: skip
 NORMALISATIONS = ("raw", "normalised")
 NEGATIVES = ("held-out", "leave-one-out")
-FLOOR = -1.0  # a score that never fires, as in the pairs of the validation
+FLOOR = -1.0
+"""A score that reaches no threshold, as in the pairs of the validation."""
 
 
 def _as_verified(rows: pd.DataFrame, findings: pd.DataFrame | None) -> pd.DataFrame:

@@ -1,4 +1,15 @@
-"""The plan of the controls, which states the clips that each control is made from, and pairs of clips with a known answer."""
+"""The plan of the controls, which states the clips that each control is made from, and pairs of clips with a known answer.
+
+Special cases:
+    * Edits and twins are made of moving videos, which `controls.moving` selects. The natural motion filter does not select
+      them, because they serve to test it.
+    * A new audit of folders with n training files takes √(n / 9) moving videos, from 2 to 40. It takes √(n / 60) camera moves,
+      and as many staged scenes. So a small audit lacks some kinds of edits. These numbers do not change when files are added.
+    * Content twins and other speeds may or may not match by motion: both outcomes are correct. A mirrored copy must match by
+      motion only in the mirrored view.
+    * A motion twin must match the image that it shows by content, and the video that gave its motion by motion only.
+    * Two walks from one place in different directions must not match.
+"""
 
 from __future__ import annotations
 
@@ -38,7 +49,8 @@ STAGED = ("camera", "walker", "still")
 COLUMNS = ["clip_id", "control", "variant", "origin", "picture", "fps"]
 CONTROL_COLUMNS = ("control", "variant", "origin", "picture", "box")
 """Columns that the clip table of the controls has in addition to those of every clip table; the box holds what was copied."""
-PICTURE_INFORMATION = 3.5  # bits: flow cannot be estimated on a flat picture, so twins and camera moves need texture
+PICTURE_INFORMATION = 3.5
+"""Entropy in bits that the image of a twin or a camera move needs. Flow cannot be estimated on a flat image."""
 
 
 def plan_controls(clips: pd.DataFrame, magnitude: pd.Series, controls: dict, moving: float, seed: int) -> pd.DataFrame:

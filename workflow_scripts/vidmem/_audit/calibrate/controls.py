@@ -46,7 +46,8 @@ RESTYLED = ("lettering", "rotated", "grey", "stylised", "inverted")
 REGION_CONTROLS = (*INSETS, *PARTS, "object", *COVERED, *RESTYLED)
 MUST_FIRE = (*INSETS, *PARTS, *COVERED, "lettering")
 """Controls on which a metric of regions must fire. What it sees of the others is measured, not demanded."""
-WORK_SIDE = 256  # pixels: motion twins and camera moves are warped at this size, as each step would blur 64 pixels
+WORK_SIDE = 256
+"""Side in pixels at which motion twins and camera moves are warped. At 64 pixels, each step would blur them."""
 
 
 @dataclass(frozen=True)

@@ -2,6 +2,16 @@
 
 The *margin* of a match is its score less that of its rivals. A memorized sample is close to one training source and far from
 the next, while a look-alike is close to many. docs/reference/methods/sources.md explains the rule.
+
+Special cases:
+    * A real item is a probable take if its margin is at least 1/3. It also is one if its distance to its match, 1 - score, is
+      under a third of that to its rivals. This finds one patient under two names, where all scores are high.
+    * In some data, independent recordings show these signs, too. So both are ignored if there are fewer than ten sources, or if
+      they mark half of the training sources or 15 % of the held-out ones. The second is also ignored if 15 % of the sources
+      show it without the first.
+    * Probable takes do not raise a calibrated threshold above 0.5, by content or by motion. The reported baseline still
+      includes their matches.
+    * Motion has no such margin over sources. By motion, held-out videos are compared with their own source, too.
 """
 
 from __future__ import annotations
@@ -23,15 +33,15 @@ from .rival_sources import rival_scores
 from .thresholds import PAPER_THRESHOLD
 
 TAKE_MARGIN = 1 / 3
-"""Margin from which a real item is probably another take of the recording that it matches, and no look-alike."""
+"""Margin from which a real item is probably a take of the recording that it matches. Chosen on UCF-101 and robot episodes."""
 TAKE_DISTANCE_RATIO = 1 / 3
-"""So it is if its distance is under this fraction of that to the rivals (after Carlini et al. 2023, 2301.13188)."""
+"""A probable take has under this fraction of the distance to its rivals (after Carlini et al. 2023, 2301.13188)."""
 MIN_SOURCES_FOR_TAKES = 10
 """Among fewer real sources, such as five photographs of one subject, a wide margin may only mean that rivals are lacking."""
 MAX_TAKE_SHARE = 0.5
 """If this share of the training sources has such a margin, it is usual for the data, and none is taken for a take."""
 MAX_DOUBTFUL_TAKE_SHARE = 0.15
-"""The same for held-out sources, which the user vouches for, and for those that only the ratio marks, as before one camera."""
+"""Share of held-out sources, or of those that only the distance ratio marks, from which none counts as a probable take."""
 JUST_ABOVE = 1e-6
 """By so much the required margin exceeds that of the real item which sets it, so that rounding cannot let that item pass."""
 

@@ -22,7 +22,8 @@ from ..search.motion_segments import CANDIDATES
 from ..search.references import Candidates, OpenReferences, ReferenceShards
 from ..sources.table import Sources
 
-DEPTH = 256  # best references kept for each query clip; a query clip with more near-duplicates than that gets no score
+DEPTH = 256
+"""Best references that are kept for each query clip. A clip with more near-duplicates than that gets no score."""
 QUERY_CLIPS = 128  # query clips in a block, which bounds its memory
 
 

@@ -1,4 +1,13 @@
-"""The rank test: whether more samples are memorized than chance explains. See docs/reference/methods/sources.md."""
+"""The rank test: whether more samples are memorized than chance explains. See docs/reference/methods/sources.md.
+
+Special cases:
+    * Without held-out items, `k` of `n` training sources give the beta-binomial distribution the parameters `a = k/2 + 1` and
+      `b = (n - k - 1)/2`. So 60 training sources state a false-positive rate of at least 3.3 %.
+    * The true false-positive rate is lower than the stated one where all real items score far below 0.5.
+    * With several samples a prompt, two p-values are computed, and the smaller one is doubled. The first counts prompts, each
+      by its fraction of memorized samples. The second counts samples, but those of one prompt that show the same source count
+      once.
+"""
 
 from __future__ import annotations
 

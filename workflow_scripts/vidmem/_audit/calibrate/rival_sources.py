@@ -2,6 +2,12 @@
 
 A search keeps a few files, which the takes of one source may fill. So the keyframes are scanned once more, source by source.
 In a large corpus, the jobs that verify do this ahead, so that the one job that decides need not.
+
+Special cases:
+    * A source is no rival if one of its files is a version or an overlap of the matched file, or of a take of that file.
+    * If fewer than three rivals remain, the missing ones score 0.
+    * Rivals are compared only with the keyframes that belong to the match, because other shots of a sample may copy other
+      sources.
 """
 
 from __future__ import annotations
@@ -29,8 +35,9 @@ MAX_SCORE_EXCESS = 0.05
 MAX_KEYFRAMES = 16
 """Keyframes of a query that are scanned; those closest to the match."""
 BLOCK_ROWS = 4096
+"""Training descriptors that are compared at once, which bounds the memory."""
 SEARCHES_AT_ONCE = 128
-"""So many training descriptors and pairs are compared at once. Their products take up to 36 MB."""
+"""Pairs whose rivals are sought at once. Their products with a block of descriptors take up to 36 MB."""
 KNOWN_SCORES = "rival_scores"
 """Optional column of the verifier's table: `key=score` for each pair of a query that was scored ahead, separated by blanks."""
 

@@ -1,4 +1,16 @@
-"""Choose the threshold of each metric from the scores of calibration.py, at a stated false-positive rate."""
+"""Choose the threshold of each metric from the scores of calibration.py, at a stated false-positive rate.
+
+Special cases:
+    * With enough files but too few sources to calibrate, an audit uses `calibration.otherwise` or 0.5, and the report says so.
+    * `vidmem content` makes no controls for whole videos. So it rejects a calibrated threshold only above 0.95.
+    * After a first pass, the threshold of COFS rises above 0.5 only if significantly more than 1 % of the negatives reach 0.5.
+      That takes 6 of 132. Without this test it would follow the second highest score, which varies widely.
+    * With too few negatives to calibrate, the threshold of COFS is raised if there are five or more, of which at least three
+      and at least a tenth reach 0.5. With fewer than 20 negatives it lies 0.04 above the highest, and never above 0.76. Most
+      motion transfers score below 0.76, and so do exact copies of steady motion.
+    * An audit with a fixed threshold also reports its answer at the calibrated one. The baseline of that answer uses only the
+      held-out items of the background, which did not influence the threshold.
+"""
 
 from __future__ import annotations
 
@@ -14,9 +26,12 @@ from ..._metrics.registry import metric_names, metric_of
 from .calibration import FLOOR, NEGATIVES
 from .thresholds import PAPER_THRESHOLD
 
-_CEILING = 0.95  # resizing and compression alone leave a copy about this GSSCD
+_CEILING = 0.95
+"""Highest calibrated threshold by content that is used. Resizing and compression alone leave a copy about this GSSCD."""
 _FEWEST_COPIES = 8
-_SIGNIFICANCE = 0.01  # a threshold that is raised in error hides half of the copied motion
+"""Edited copies that must reach 0.5 before the loss of most of them rejects a calibrated threshold."""
+_SIGNIFICANCE = 0.01
+"""Level of the binomial test that raises a threshold of motion. One raised in error hides half of the copied motion."""
 
 
 def choose_thresholds(scores: pd.DataFrame, rate: float) -> dict[str, dict]:

@@ -1,6 +1,19 @@
 """Which copies a training is not to blame for: those of the items that its base model already reproduced.
 
-docs/reference/methods/checkpoints.md gives the reasons.
+docs/reference/methods/checkpoints.md explains the idea.
+
+Special cases:
+    * Only the copied item is excused, and not the other items of its source.
+    * A copy at step 0 rules the run out if another run in the folder may be earlier, and lacks that copy at its own step 0.
+      This run may then continue that one.
+    * It also rules the run out if most samples of step 0 are copies, of two items or more. These weights were probably trained
+      on them.
+    * So does a copy at step 0 of a TensorBoard event file, because many scripts log their first epoch as step 0.
+    * A copy at step 0 that may be a real image neither excuses nor rules out anything. That holds for a tile of a sheet, other
+      than SimpleTuner's. It also holds for a file of an experiment tracker or an unknown trainer, if it scores at least 0.9 or
+      recurs unchanged.
+    * A video at step 0 is ignored in the same way if it copies from its first frame, for less than half its length. The model
+      may have been given that frame.
 """
 
 from __future__ import annotations

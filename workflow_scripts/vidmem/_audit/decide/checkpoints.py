@@ -1,6 +1,17 @@
 """Which checkpoints of a training run are ruled out, by the findings on the samples that its trainer wrote.
 
 docs/reference/methods/checkpoints.md explains the rule and the test.
+
+Special cases:
+    * Step 0 is never named as the last remaining checkpoint, nor is a step of which no sample could be compared.
+    * Your decisions on single pairs count here as they do in the answer.
+    * A copy of a regularization image still rules out a checkpoint if that sample is flagged for a training example, too. A
+      training image may have strayed among the regularization images.
+    * The answer suggests generating more samples only if the last remaining checkpoint has memorized samples, or a later one is
+      ruled out.
+    * The warning that samples are closer than real items passes over a step with too few samples to ever be significant. Three
+      samples need 3 distinct pairs of real sources, two need 5, and one needs 19.
+    * Samples that start from given frames resemble their inputs anyway, so they get no such warning.
 """
 
 from __future__ import annotations

@@ -1,4 +1,14 @@
-"""Whether verified copies decide the answer, where the verifier also passes some real items. See `Copies`."""
+"""Whether verified copies decide the answer, where the verifier also passes some real items. See `Copies`.
+
+Special cases:
+    * Without held-out data, a second test of the frequency counts only the copies that also have the required margin. Unnamed
+      takes of one recording verify with each other, but mostly lack that margin.
+    * Only the frequency counts for a model that was given frames, and where held-out items duplicate training items. Unseen
+      data then has exact copies, too.
+    * The test of the closest copy assumes that chance matches get at least e times rarer whenever 1 / mismatch² rises by 10.
+    * A real pair counts with a mismatch of at least 0.2, because it may be an unrecognized duplicate. A copy that you have
+      confirmed counts as exact.
+"""
 
 from __future__ import annotations
 

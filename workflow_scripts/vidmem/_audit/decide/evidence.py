@@ -1,4 +1,13 @@
-"""Count the table of findings: the rates of a model beside those of real items. Every rate of an answer is computed here."""
+"""Count the table of findings: the rates of a model beside those of real items. Every rate of an answer is computed here.
+
+Special cases:
+    * The rate of flagged prompts can decide an answer, as that of flagged samples can. With `samples: every` it replaces the
+      latter, except for a model that was given frames.
+    * The intervals of baselines allow for the dependence between the real items of one source.
+    * A model that was given frames is compared with its own samples from held-out videos, or with the ordinary baseline if that
+      is higher. It has no rate of the same scene, and no answer on regions. Its samples without an input are judged as usual,
+      and Table 2 and the gate use all prompts.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,15 @@
-"""Add two things to the findings: the training source of each pair, and the score from which the pair is memorized."""
+"""Add two things to the findings: the training source of each pair, and the score from which the pair is memorized.
+
+Special cases:
+    * A calibrated threshold does not replace 0.5 as the least score of a memorized sample, because look-alikes raise it. So the
+      rate by score can lie below the memorization rate. The fallback `calibration.otherwise` does replace 0.5, if it is used
+      and is higher.
+    * With a content metric other than GSSCD, rivals count as 0, so that the score alone decides.
+    * A scene is rare if under half of the training files show it, and at most 8 files or a tenth of all, whichever is more.
+      Samples of a rare scene are named for review.
+    * The answer suggests `--sources` only if the baseline has ten sources or more, and if stating them could make such samples
+      memorized.
+"""
 
 from __future__ import annotations
 

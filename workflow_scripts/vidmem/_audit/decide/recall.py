@@ -1,4 +1,13 @@
-"""The recall that an audit measures on its own controls, and what it leaves of a bound."""
+"""The recall that an audit measures on its own controls, and what it leaves of a bound.
+
+Special cases:
+    * Where content is verified, an edited copy counts as found from a score of 0.3, because the verifier tests pairs from there
+      on. The edited copies themselves are not verified.
+    * For whole videos, `vidmem content` and the early answer on content come before the self-test. So the final bound may be
+      higher than theirs.
+    * The limit behind the bound on content is one-sided. So it lies a little below the upper end of the rate's confidence
+      interval.
+"""
 
 from __future__ import annotations
 

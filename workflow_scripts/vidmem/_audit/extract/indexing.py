@@ -1,4 +1,17 @@
-"""The features of a whole video: descriptors of its keyframes and thumbnails of all frames, from one decoding."""
+"""The features of a whole video: descriptors of its keyframes and thumbnails of all frames, from one decoding.
+
+Special cases:
+    * A whole video is read at the `fps` of its entry in `sources`, whose `windows` is ignored. A list entry with `start_s` but
+      no end is read from there to the end of its file.
+    * Letterbox bars are removed before a keyframe is embedded. Wide frames are cropped according to `fit`, and narrow ones keep
+      their height.
+    * The decoder leaves out H.264 frames of MP4 and Matroska files that are neither sampled nor needed by another frame. Damage
+      inside such a frame is not counted.
+    * Keyframe descriptors and pooled flows are stored. Frames are stored only for controls and for locally generated samples.
+    * Other frames are read again after a check of the file's fingerprint: its size, and up to 4 MiB of evenly spaced bytes. If
+      a file is missing or has changed, the next run reads the corpus again, unless its whole folder or list is gone.
+    * Seconds that the configuration skips affect neither the answer nor the gate.
+"""
 
 from __future__ import annotations
 

@@ -2,6 +2,14 @@
 
 Videos are sampled at a few frames a second. In fast motion or at another speed, the frames of a copy fall between those of
 its source. And only the very same frames tell a duplicate from a close repetition. _audit/align/movement.py measures.
+
+Special cases:
+    * Reading all frames is costly. So it is done only for pairs that agree, and for high-scoring pairs that change roughly
+      alike or move too fast for their sampled frames to tell.
+    * Beyond speeds of 1/4 to 4, a copy verifies only by having the same frames. For a time lapse, these are sought within 30
+      seconds of the match.
+    * In a wide shot, a speaker's lips are too small for the comparison. So if nothing seems to move, the test is repeated on a
+      close-up of the liveliest place.
 """
 
 from __future__ import annotations

@@ -1,6 +1,14 @@
 """What two real items share: all of one, some seconds, an intro, or only a scene. See `shared_footage`.
 
 It aligns and tests as an audit does, but asks for more: a model may redraw a video, and a duplicate has its pixels.
+
+Special cases:
+    * Bars of any colour are left out. Two images are duplicates if at most 2 % of one lies outside the other, and otherwise
+      they overlap. They are near duplicates if 85 % of their detail agrees.
+    * The static parts of a video, such as its background, must also appear in its duplicate.
+    * Videos are near duplicates if they have the same frames at only some moments, or if their seconds cannot be aligned
+      although they are nearly identical.
+    * Videos in which nothing moves must agree from end to end, because two recordings of an empty scene also agree for a while.
 """
 
 from __future__ import annotations

@@ -1,4 +1,12 @@
-"""Two files with the same footage: what would be lost if either of them stood for the other. See `compare_versions`."""
+"""Two files with the same footage: what would be lost if either of them stood for the other. See `compare_versions`.
+
+Special cases:
+    * A mark that only one file has is a watermark if it lies outside the middle of the frame, and either does not move or is in
+      the file of lower quality.
+    * A file was cut out of a larger one if the footage continues there without a seam, cut, dissolve or loop. The larger one
+      must not be a compilation of several clips of the set.
+    * Repeated frames do not count towards a frame rate.
+"""
 
 from __future__ import annotations
 
@@ -46,6 +54,7 @@ MIN_STORED_RATIO, MIN_DISTINCT_RATIO = 1.1, 1.4
 MIN_CAMERA_HZ = 23
 """Frame rate from which a video may be as its camera took it."""
 DRAWING_COLOURS = 16
+"""An image is a drawing if so many colours fill over half of it. The palette of a GIF then loses nothing."""
 MIN_PASSING_PIXELS = 40
 """Pixels of a mark that a video has at only one moment. Its encoder smears less."""
 MAX_LOGO_SHARE = 0.15

@@ -12,6 +12,7 @@ from ..._records.verdict import ModelVerdict
 from .notes import SAMPLE_LISTS
 
 MAX_PAIRS = 5
+"""Pairs that are always shown: copies first, then flagged pairs, then those with the closest training items in turn."""
 
 Pair = tuple[ModelVerdict, Match]
 """The verdict on a model, and one of its strongest matches."""

@@ -1,4 +1,12 @@
-"""Do the clips of a model show something, each its own? Noise, plain frames and one picture again and again do not."""
+"""Do the clips of a model show something, each its own? Noise, plain frames and one picture again and again do not.
+
+Special cases:
+    * The samples look like noise if, in the middle frames of most, adjacent pixels differ more than in 99 % of the training
+      items. A corpus with `keep_frames: false` has no frames for this comparison.
+    * With fewer than 8 prompts or training items, half of the samples must also be grainy: near pixels differ about as much as
+      distant ones. The noise of latent models was only simulated when these limits were chosen.
+    * The check whether the samples are all alike needs 8 prompts.
+"""
 
 from __future__ import annotations
 

@@ -4,6 +4,11 @@ Without a GPU, or with the build of FAISS for processors, an index stays where i
 processor compares them in its registers, a GPU not at all. The centres of its lists are still found on a GPU.
 
 What a GPU rounds is part of the recall certificate, because the certificate measures the index that is searched.
+
+Special cases:
+    * GPUs search inverted lists of plain vectors or of up to 96 8-bit codes, such as `IVF4096,PQ64`, with `nprobe` and
+      `search.candidates` up to 2,048. Any other index uses the GPU only for training, and faiss-cpu never uses it.
+    * On a CPU, 4-bit codes as in `IVF2048,PQ128x4` are compared about twenty times faster than 8-bit codes.
 """
 
 from __future__ import annotations

@@ -1,6 +1,15 @@
 """After a first pass: score the best matches by content again, with the full network.
 
 Samples and real videos go through the same rule, so that the scores of one are a baseline for the other.
+
+Special cases:
+    * The second-best training video is scored again from 0.3 on, and the video whose caption prompted the sample always is.
+      Other matches below 0.4 are not listed.
+    * A score can be lower than without a first pass, because fewer pairs of frames are tried.
+    * Some scores stay at 128 pixels, and are slightly higher than at full size: those of the margin's rivals, of scenes, of
+      Table 1 and of labelled pairs.
+    * Only the descriptor preset `sscd-288` is replaced by a smaller one. Other presets, including the one for GPUs, keep their
+      size.
 """
 
 from __future__ import annotations

@@ -1,6 +1,13 @@
 """After a first pass: align the best match by motion again, on the flow of the full estimator.
 
 The rough flow ranks the source of a copy first, but scores it lower. Samples and real videos go through the same steps.
+
+Special cases:
+    * Only an audit by COFS on DIS flow stores the rough flow, `dis-fast`. That is DIS with a quarter of its patches, and
+      without variational refinement.
+    * The rough flow also understates the rivals, so their evidence is raised by the same factor as that of the best match. If
+      that alone may keep the match below 0.5, the rivals are scored on the full flow, too.
+    * OFS-k, WOFS-k, Table 1 and a sample's score against its own target all come from the rough flow.
 """
 
 from __future__ import annotations

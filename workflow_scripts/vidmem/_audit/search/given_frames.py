@@ -1,4 +1,15 @@
-"""Samples of a model that was given an image or a video: their matches count only beyond what that input explains."""
+"""Samples of a model that was given an image or a video: their matches count only beyond what that input explains.
+
+Special cases:
+    * The score beyond the input also caps the match with any other training video that shows the scene of the input.
+    * It compares the first 64 frames, in the part that sample, input and training frame all share. Frames are paired by index,
+      by time, and at the speed that the search found, and the highest score counts.
+    * An image that a sample was given to end on is treated alike, with both videos played backwards. If both ends were given,
+      both are regressed out, and the lower score counts.
+    * Input frames at the start of a sample are excluded from its motion.
+    * A sample counts as started from a held-out video if its input has the name of that video, and correlates with its start by
+      at least 0.9. No training item may have the same name.
+"""
 
 from __future__ import annotations
 

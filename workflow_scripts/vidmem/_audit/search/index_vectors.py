@@ -1,4 +1,13 @@
-"""The vectors that a FAISS index holds, descriptors or flow windows, and the samples on which it is trained."""
+"""The vectors that a FAISS index holds, descriptors or flow windows, and the samples on which it is trained.
+
+Special cases:
+    * An index serves only the metrics that decide the answer. Unfiltered motion and VSSCD are always scanned exactly.
+    * An index of motion holds windows of `k` flow fields, divided by √k. For `ofs_k` these are means over `search.motion_grid`
+      cells, and its candidates are scored on the stored flows.
+    * For `cofs`, the best 32 candidates are scored by whole segments, while the certificate measures windows.
+    * If the natural motion filter leaves no query of the certificate a match, the recall is unknown, and motion is scanned
+      exactly.
+"""
 
 from __future__ import annotations
 

@@ -2,6 +2,11 @@
 
 The searches of a set first run with GatheredQueries as their ScanPlan's `motion`, which notes what they ask and finds nothing.
 Each slice is then scanned for all of that, and the results are merged. The real searches get them from ScannedCandidates.
+
+Special cases:
+    * In a large corpus, adding a model repeats no earlier scan of motion. Content is not divided among jobs, because the
+      verifier's searches depend on each other; it only gets more threads.
+    * A corpus of images or windows is never divided like this, and its calibration is one job.
 """
 
 from __future__ import annotations

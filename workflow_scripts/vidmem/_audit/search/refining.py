@@ -1,6 +1,18 @@
 """The fine pass of the search: around keyframes that resemble each other, the thumbnails of both videos are aligned.
 
 places.py chooses where, and place_alignment.py computes the segments of one place. This module runs it, and caches the result.
+
+Special cases:
+    * The best match of each keyframe of a sample is refined. Three further matches are aligned, but embedded only if their
+      thumbnails look like those of a duplicate. Otherwise they keep the score of their keyframes, and are reported as one
+      moment.
+    * A negative needs only its best score, so its further matches are refined only if the best may be a duplicate.
+    * A match states seconds only if thumbnails align over at least three frames of each video, and a quarter of them correlate
+      by 0.7 or more. The seconds are as fine as the `fps` at which the videos are read.
+    * A copy at over four times the speed is reported as one moment or in short pieces, however long it lasts. A match of the
+      same scene at another speed is one moment, too.
+    * A copy that runs backwards has a negative `speed`. Another take can look like a reversed copy, so a backward path must fit
+      much better than any forward one. A sample that runs both ways has a segment for each direction.
 """
 
 from __future__ import annotations

@@ -3,6 +3,9 @@
 The search compares a grid of regions. Here the geometry of the two frames (matching SIFT points, RANSAC) says where the copy
 lies. In flat drawings too few points match. There a small search moves and scales the region of the grid, as long as it comes
 closer to the training frame. The score stays that of the search.
+
+Special cases:
+    * Frames that share only white lettering do not align.
 """
 
 from __future__ import annotations

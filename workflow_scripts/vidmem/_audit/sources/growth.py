@@ -1,4 +1,11 @@
-"""Grow the group of versions around one item, with a bounded number of tests. See `grow`."""
+"""Grow the group of versions around one item, with a bounded number of tests. See `grow`.
+
+Special cases:
+    * Each member must show the main part of the first item, so a chain of crops never joins two items that share nothing.
+      `vidmem find` starts from another file than an audit does, so its count can differ.
+    * Beyond 48 members, only some neighbours are tested. Any that is closer than a confirmed version counts as an untested
+      version: it is no rival, and the answer says "at least".
+"""
 
 from __future__ import annotations
 

@@ -3,6 +3,24 @@
 A *version* shows the same picture or shot after edits. An *overlap* shares only a part, as a compilation or a collage does.
 The pixels decide both, in `link_between`. *Takes* are what the user or the names of files state; see table.py.
 Any other item that scores MIN_ALIKE_SCORE is a *look-alike*.
+
+Special cases:
+    * Each of two versions shows the main part of the other: its middle, and at least 15 % of the frame and 45 % of the length.
+      So a print in a mock-up only overlaps unless it covers the middle. The middle image of a collage of three passes for such
+      a print.
+    * If less than 70 % of a video is shared, it must continue from the shared part without a cut. Otherwise it is a
+      compilation.
+    * Two videos that start alike, but end in different events, are look-alikes. A logo or caption that appears late is no such
+      difference.
+    * Images that resolve 40 pixels or less are too coarse to show graphics. They are versions if `vidmem duplicates` calls them
+      near duplicates.
+    * Such images, and two drawings, must also share more than a pose, or two handwritten nines would pass. So a symmetric
+      drawing, or one before a plain backdrop, is not joined with a version that has a caption.
+    * An object that only one of two frames of a fixed camera shows can pass for a sticker or a banner. A crop of a nearly empty
+      image may not be recognized.
+    * Motionless videos with equal pixels are versions. So the margin can make a sample with those pixels memorized, even if the
+      verifier takes it for an idle scene.
+    * The margin of motion recognizes duplicates by their flow, and does not use versions.
 """
 
 from __future__ import annotations

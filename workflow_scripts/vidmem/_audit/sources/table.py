@@ -1,6 +1,19 @@
 """The training sources of a corpus, and which of its files resemble each other. See docs/reference/methods/sources.md.
 
 A model saw all takes of a source. So a real item stands for an unseen one only if it is compared with the other sources.
+
+Special cases:
+    * Regularization images are searched, but are no part of the baseline, because the base model has often generated them. A
+      sample that matches one is memorized only if it is a verified copy.
+    * If you name another regularization folder in the trainer's settings, and change nothing else, add `--forcerun
+      find_sources`.
+    * If more than 16 sources have over 32 files each, they are searched in 16 groups to save time. An item of such a source is
+      then not compared with the other sources of its group.
+    * A group of versions takes the name of a stated source among its files, or else the first of their names. Two sources with
+      several takes become one only if over half of the files of each are versions.
+    * Held-out versions of each other are one source, too. A held-out version of a training item is a leak if it verifies.
+    * `--sources scenes` compares all files with each other, at a cost that grows with the square of their number. It assigns no
+      held-out item to a scene, so one that matches a training scene still raises the required margin.
 """
 
 from __future__ import annotations

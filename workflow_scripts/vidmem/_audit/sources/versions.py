@@ -1,4 +1,13 @@
-"""Find the versions of single items of a corpus, on demand. So the pixel tests do not grow with the corpus."""
+"""Find the versions of single items of a corpus, on demand. So the pixel tests do not grow with the corpus.
+
+Special cases:
+    * Videos cost more to test than images, so a real video is compared only with its most similar neighbours. But a rival that
+      contests a copy is always tested for being a version, and so is the verified match of a real item.
+    * A sample with several copied shots may be reported with only one source, if the versions of that source fill its list of
+      candidates.
+    * If samples are longer than the training videos, a first pass draws further real videos. Versions among these do not count
+      as matches, but may be counted as separate sources of the baseline.
+"""
 
 from __future__ import annotations
 

@@ -9,9 +9,9 @@ from .layout import Layout, LayoutMatcher
 from .pairs import MAX_DIFFERING, Pair
 
 MIN_CHANGE_EVIDENCE = 0.31
-"""Pair.evidence from which two moving videos may show the same events. Other takes can have more; see next_take.py."""
+"""Evidence from which two moving videos agree. Loose copies come down to this; other takes can have far more."""
 MIN_PIXEL_AGREEMENT = 0.8
-"""Fraction of their detail in which two images must agree for the pixels to settle it. Below it, the layout decides."""
+"""Fraction of the detail that must agree, or else the layout decides. A second photograph can share the background."""
 MIN_REDRAWN_SCORE = 0.5
 """GSSCD that a copy needs if only its layout agrees. Any two portraits have one layout, and comparing it runs the network."""
 MAX_SOFT_MISMATCH = 0.15

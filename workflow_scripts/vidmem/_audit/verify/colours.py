@@ -1,6 +1,17 @@
 """In a flat drawing, colour is content: two flags with the same stripes are different pictures. See `is_recoloured_drawing`.
 
 The other tests compare grey levels, so that a graded photograph, or a recoloured sprite with detail, stays a copy.
+
+Special cases:
+    * A flat drawing has at most four colours, few edges and little shading. A photograph of an even object on a plain backdrop
+      can pass for one.
+    * Flat drawings in other colours are no copies, rivals, versions or duplicates of each other. The margin goes by the score,
+      and can still make such a sample memorized.
+    * A small shape that only one drawing has is ignored, because it may be a logo, or may have moved.
+    * If only one drawing is grey, their grey levels must agree.
+    * A drawing is not mirrored if its shapes also fit without that. So the flag of Ireland is no copy of that of Ivory Coast.
+    * The flags of Romania and Chad differ only in a shade, and can verify. So can recoloured flags that are tiny and
+      compressed.
 """
 
 from __future__ import annotations

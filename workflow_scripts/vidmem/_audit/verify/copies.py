@@ -1,6 +1,16 @@
 """The rule by which a pair becomes a copy: `judge_pair`.
 
-docs/reference/methods/verification.md has its equations, its constants, and the measurements behind them.
+docs/reference/methods/verification.md explains it. In this package, the *source* is the training item that a sample matched.
+
+Special cases:
+    * Two videos that move only in a small place, or only for a few sampled frames, are copies only if they have the same
+      frames.
+    * Between an image and a video, matching keypoints rule out a common pose. The image falls between the sampled frames of the
+      video, so its finest detail differs even in a copy.
+    * The mismatch of two moving videos is the fraction by which their evidence falls short of that of equal videos. With the
+      same frames it can be lower, and without them it is at least 0.2.
+    * A video copy is also loose if some of its frames differ far more than others. That happens if two animations only begin
+      alike, or if a subtitle appears midway.
 """
 
 from __future__ import annotations

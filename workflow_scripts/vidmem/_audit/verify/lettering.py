@@ -1,4 +1,10 @@
-"""Search by thumbnails for *plain* samples, such as words on an even background. Their frames have no SSCD descriptor."""
+"""Search by thumbnails for *plain* samples, such as words on an even background. Their frames have no SSCD descriptor.
+
+Special cases:
+    * An entirely blank sample, such as a title card or a flag of plain stripes, is compared with the entirely blank training
+      items. It verifies only if all its detail agrees, and its colours if it is a flat drawing. Its score stays 0.
+    * In a large corpus, it is compared with at most 10,000 blank training frames, and its row says so.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,12 @@
 """The last condition of a moving copy: it agrees with its source far better than with the next take. See `compare_with_takes`.
 
 No constant separates copies from other takes. Two push-ups of one person agree better than a loose copy and its source do.
+
+Special cases:
+    * The matched video played backwards is a rival that every moving pair has, because an exercise looks much the same in both
+      directions. The same frames always beat it.
+    * Other seconds of the matched video are rivals, too, because a long recording holds many takes. They are the only other
+      rivals that `vidmem compare` has.
 """
 
 from __future__ import annotations

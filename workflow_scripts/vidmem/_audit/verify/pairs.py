@@ -25,13 +25,13 @@ MIN_MOVING_AREA = 0.003
 MAX_STATIC_LEVELS = 2 * MIN_MOVING_LEVELS
 """Standard deviation over the compared segment below which a pixel counts as static."""
 MAX_DIFFERING = 0.01
-"""Fraction of their detail in which two frames may differ, and still be the same frame."""
+"""Fraction of their detail in which two equal frames may differ. Keypoints would also pass two idle takes of one room."""
 MAX_NEAR_DIFFERING = 0.03
-"""Share of their detail in which nearly identical videos differ where they agree least. Another gesture makes more."""
+"""Fraction of the frame in which videos with the same frames may differ. Another gesture or subject differs by more."""
 NEARLY_EQUAL_CORRELATION = EQUAL_CORRELATION - 0.01
 """Correlation from which the matching frames stand for all others. In fast motion, most fall between two of the source."""
 EXACT_CORRELATION = 0.999
-"""If every frame of a sample has this correlation with some frame of the source, the evidence is 1."""
+"""If each frame of a sample has this correlation with some frame of the source, the evidence is 1, even in a short video."""
 
 
 class Shots(NamedTuple):

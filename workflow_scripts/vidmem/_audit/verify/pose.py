@@ -1,6 +1,12 @@
 """Tell a copy from another subject in the same pose, without any other training item. See `shares_only_pose`.
 
 Any two portraits, X-rays or shoes of a catalogue agree in their layout and outline. A copy also repeats the fine detail.
+
+Special cases:
+    * A drawing that may share only a pose must be close to its match. Equal fine detail is not enough, because the icons of one
+      family are built from identical parts.
+    * A pair that shares only a pose is not named as contested. Its margin can still make the sample memorized.
+    * A product photograph with another print in its centre may not verify.
 """
 
 from __future__ import annotations
@@ -17,9 +23,9 @@ from ..align.overlays import Overlay
 from .rivals import MAX_DISTANCE_RATIO
 
 MIN_MIRROR_SHARE = 0.5
-"""The mirrored source could be the source, too, if it has this fraction of the source's correlation."""
+"""Fraction of the source's correlation with the sample that its mirror image needs to show a common pose."""
 MIN_MIRROR_CORRELATION = 0.3
-"""It also needs this correlation. The horizon of a landscape gives less."""
+"""Correlation with the sample that the mirrored source needs to show a common pose. The horizon of a landscape gives less."""
 MAX_AXIS_SHIFT = 0.1
 """Fraction of the width by which the axis of symmetry may lie beside the middle."""
 MIN_BACKDROP_SHARE = 0.6
@@ -39,7 +45,7 @@ FINE_WINDOW_SIDE = 11
 MIN_FINE_ENERGY = 0.5
 """Mean square of the fine detail, in squared grey levels, from which a square has any."""
 MIN_FINE_CORRELATION = 0.95
-"""Median correlation of the squares from which two images are one picture. A caption or a logo changes few of them."""
+"""Median correlation of the squares in a copy, even with a logo. Different products reach 0.89, and different people 0.49."""
 
 
 def shares_only_pose(pair: Overlay) -> bool:

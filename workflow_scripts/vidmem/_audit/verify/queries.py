@@ -1,4 +1,12 @@
-"""Verify one query: choose which of its matches are tested, and make its rows of the verifier's table."""
+"""Verify one query: choose which of its matches are tested, and make its rows of the verifier's table.
+
+Special cases:
+    * The best two matches of a sample are tested, or of each part of a long one. The second is skipped if the first is a copy
+      or a template, or scores far higher.
+    * SSCD ranks the takes of one scene almost at random. So every moving take among the best five training items is tested,
+      too, and the evidence chooses between them.
+    * Noise on an icon of flat colours can lower its score so far that its original is never tested.
+"""
 
 from __future__ import annotations
 

@@ -2,6 +2,14 @@
 
 A *rival* is another training item that the search found for the sample, or another moment of the source video.
 next_take.py has the condition for two videos that move.
+
+Special cases:
+    * A rival with a low score is skipped, because it shows something else. So is a rival whose file cannot be read.
+    * Videos in which nothing happens may be different recordings of one idle scene. If three training videos show it, a sample
+      of that scene is contested, unless it is far closer to one of them.
+    * A watermark or a border is a template only if it keeps its place in training items of different scenes. So the subject of
+      a LoRA is no template, and neither is a logo that changes its place.
+    * A template may occur in more training items than are reported, because only a few are compared.
 """
 
 from __future__ import annotations

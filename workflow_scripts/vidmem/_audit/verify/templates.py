@@ -1,6 +1,12 @@
 """Template frames, such as an intro that many training videos share. A query is searched again without them.
 
 A template within a frame, such as a watermark, is found by `count_template_items` in rivals.py.
+
+Special cases:
+    * A frame is a template if three training videos show it at the same offset from their start or end, or if five show it
+      anywhere.
+    * Samples and real items are searched again without such frames before any pair is tested. That search uses only keyframes.
+    * `vidmem find` identifies templates within each set that it searches.
 """
 
 from __future__ import annotations

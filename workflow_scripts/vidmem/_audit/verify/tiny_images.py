@@ -1,6 +1,13 @@
 """Search tiny images by their pixels. SSCD scores a slightly noisy copy of a digit lower than other digits.
 
 The search only proposes a source and rivals to the verifier. It changes no score.
+
+Special cases:
+    * An image that resolves 40 pixels or less is also searched by its pixels, mirrored and shifted by one pixel. Its nearest
+      training image is then tested even if SSCD scores it low. Real items are searched alike.
+    * This search runs only if most training images are that small, too, and if there are at most 200,000 of them.
+    * Resampling and noise weigh heavily at this size. So a low mismatch is enough for two tiny images to agree, and for a match
+      to beat a rival.
 """
 
 from __future__ import annotations

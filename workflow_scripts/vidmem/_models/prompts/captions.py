@@ -12,7 +12,8 @@ import pandas as pd
 if TYPE_CHECKING:
     from scipy.sparse import csr_matrix
 
-NGRAM = 4  # characters of an n-gram, which never spans two words
+NGRAM = 4
+"""Characters of an n-gram, which never spans two words."""
 ANALYSIS = {"analyzer": "char_wb", "ngram_range": (NGRAM, NGRAM), "lowercase": False}  # for scikit-learn's vectorizers
 
 BLOCK = 2048  # columns of a product that are computed at once

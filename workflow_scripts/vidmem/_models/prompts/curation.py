@@ -8,6 +8,15 @@ The signals of a caption are:
 * How suspicious one denoising step of a model looks (Webster 2305.08694).
 
 A high value is suspicious. The combined rank is a mean of the ranks by single signals.
+
+Special cases:
+    * A signal that is equal for all prompts is left out, and one that a prompt lacks is neutral. Equal values share their mean
+      rank.
+    * One-step scores of different models are not comparable, so `white_box` averages a prompt's percentile over the models. The
+      order `curated` ignores them, because they are computed only for the selected prompts.
+    * Ties in `prompts.rank` go by copies, and then by id.
+    * A prompt comes last, also in a `prompts.file`, if its video has another status than `ok` or `recovered`. A caption with
+      several videos gets a usable one as its target, and the others still count as repeats of the caption.
 """
 
 from __future__ import annotations

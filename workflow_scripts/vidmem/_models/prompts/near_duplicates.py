@@ -1,4 +1,14 @@
-"""Near-duplicate clusters of the clips of a corpus, by their descriptors."""
+"""Near-duplicate clusters of the clips of a corpus, by their descriptors.
+
+Special cases:
+    * Two training items are linked if any two of their frames reach `curation.similarity`. Held-out items take no part.
+    * Items below `curation.min_information` are left out and marked, because one nearly black video would link unrelated
+      clusters.
+    * The order `duplicates` counts the direct links of a video, so a chain of look-alikes does not outrank real duplicates.
+      From 100 links on, it goes by the size of the cluster. A caption counts with its most duplicated video.
+    * An approximate index, or the shortcut for a large corpus, can split a cluster, but never joins two. The log of
+      `cluster_corpus` warns if one cluster holds 5 % of a large corpus.
+"""
 
 from __future__ import annotations
 

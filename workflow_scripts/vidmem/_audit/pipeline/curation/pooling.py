@@ -21,7 +21,9 @@ from ...search.faiss_index import shards_and_rows, vector_ids
 from ...search.references import ReferenceShards
 
 SEGMENT_KEYFRAMES = 32
+"""Most keyframes that one descriptor pools. A trimmed duplicate would not resemble the mean of a long clip."""
 SAMPLE_CLIPS = 16384
+"""Random clips that stand for the corpus, to tell how many clips are similar to each one."""
 PROPOSALS = 2000
 """About the most clips that one clip proposes. This bounds the work where many clips look alike without being duplicates."""
 LOWEST_THRESHOLD = 0.3
