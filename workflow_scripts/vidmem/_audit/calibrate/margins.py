@@ -11,7 +11,7 @@ Special cases:
       show it without the first.
     * Probable takes do not raise a calibrated threshold above 0.5, by content or by motion. The reported baseline still
       includes their matches.
-    * Motion has no such margin over sources. By motion, held-out videos are compared with their own source, too.
+    * This margin covers only content. By motion, held-out videos are compared with their own source, too.
 """
 
 from __future__ import annotations
