@@ -3,6 +3,18 @@
 An entry's key holds everything that determines its value: the content of the files, the settings, and the code.
 Entries lie in 16 SQLite files. Each is opened only under a lock file and closed at once, which is safe on NFS, too.
 A value carries its key and a checksum. So whatever happens to the files, a lookup gives the right value or none.
+
+Special cases:
+    * The cache keeps descriptors, flow, keypoints, grey thumbnails and frames of each file, and the alignment and verification
+      of each pair. It keeps no regions and no indexes. A first pass keeps neither frames nor thumbnails of the videos that it
+      only scans.
+    * Frames are not compressed, so a minute of 16:9 video takes 170 MB. Once there is no room for frames, a video's flow is
+      computed while it is read, which delays the answer on content.
+    * A folder or `false` in the configuration or in a call overrides `VIDMEM_CACHE`. A folder that you name must be writable,
+      or the run stops before its first job.
+    * A disk quota shows only when a write fails. The cache then stops saving, and deletes its frames to make room for results.
+      The run warns once.
+    * If a file of the cache stays locked or cannot be written, the job goes on without it, and the run says so when it ends.
 """
 
 from __future__ import annotations

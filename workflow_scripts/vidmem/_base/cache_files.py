@@ -1,6 +1,14 @@
 """The files of the feature cache: their names, locks and permissions, and how they are measured and cleared.
 
 Standard library only, so that `vidmem cache` starts at once.
+
+Special cases:
+    * A new cache folder follows your umask, instead of being private, if its parent has the setgid bit. It also does if you
+      have named it, and its parent is writable by the group and has no sticky bit. `/tmp` has that bit.
+    * With `VIDMEM_CACHE=off`, `vidmem cache` shows and clears the default folder.
+    * `vidmem cache clear` exits with 2 if a file stays locked for ten seconds, or may not be deleted.
+    * `vidmem cache --json` prints the objects `features` and `weights`, each with `path` and `bytes`. The first also has
+      `limit_bytes`, `on` and, after clearing, `cleared_bytes`. The second has `files`, with the bytes of each file.
 """
 
 from __future__ import annotations

@@ -7,6 +7,11 @@
   table, some tables were read with other values and without an error.
 
 Both also carry the recipe: a digest of the parameters of the job that wrote the file.
+
+Special cases:
+    * Stored arrays and indexes have their checksums in a footer. NumPy and FAISS ignore it, and read these files as usual.
+    * A Parquet table has its recipe in the metadata key `vidmem_recipe`, and its checksum in `vidmem_crc32`. That is the CRC-32
+      of the whole file with `00000000` in its own place.
 """
 
 from __future__ import annotations
@@ -26,6 +31,7 @@ from ..errors import VidmemError
 from .machine.faults import raise_if_machine_fault
 
 BLOCK = 1 << 20
+"""Bytes of an array or an index that share one CRC-32."""
 FOOTER = struct.Struct("<QI16sI8s")  # length of the content, length of a block, recipe, CRC-32 of all before it, MAGIC
 MAGIC = b"vidmem\r\n"
 TABLE_KEYS = (b"vidmem_recipe", b"vidmem_crc32")

@@ -10,7 +10,8 @@ from collections.abc import Iterable
 from pathlib import Path
 
 LONG_AGO_S = 1.0  # seconds since 1970; Snakemake takes a date of 0 for no date, and would leave such a file as it is
-SKEW_S = 300.0  # clocks of a file server and of its clients differ
+SKEW_S = 300.0
+"""Seconds by which a result may be dated ahead before it gets the present date. A file server has a clock of its own."""
 
 
 def whole_files(folders: Iterable[Path]) -> list[Path]:

@@ -2,6 +2,14 @@
 
 Snakemake decides by its own records what to run. They do not notice a file that was copied in from a run with other
 parameters, but the recipe inside the file shows it.
+
+Special cases:
+    * A folder of results resumes without `.snakemake` if the recipes of its files match. They are checked under
+      `--rerun-triggers mtime`, too, but not in a dry run. `--forcerun RULE` repeats a stage in any case.
+    * Scripts, and your lists of prompts, negatives, labels and external samples, are tracked by their content, not by their
+      date.
+    * Generation resumes from the finished batches in `data/<set>/parts/`, and regenerates a damaged one. The result is
+      byte-identical to that of an uninterrupted run, unless a batch was halved or SSCD ran on a GPU.
 """
 
 from __future__ import annotations

@@ -1,6 +1,13 @@
 """Turn off what the dependencies would report to their makers. People give vidmem private footage.
 
 The libraries read these variables once, when they are loaded. `import vidmem` sets them, and every job inherits them.
+
+Special cases:
+    * `import vidmem` sets `ORT_DISABLE_TELEMETRY=1`. Otherwise ONNX Runtime sends events to Microsoft, with a lasting device
+      id.
+    * It sets `HF_HUB_DISABLE_TELEMETRY=1` and `HF_XET_TELEMETRY_ENABLED=0`. Otherwise Hugging Face's libraries describe your
+      machine, your use of them and your transfers to the Hub.
+    * It sets `DISABLE_SAFETENSORS_CONVERSION=1`. Otherwise transformers may ask a service of the Hub to convert a model.
 """
 
 from __future__ import annotations

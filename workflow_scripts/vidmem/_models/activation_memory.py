@@ -1,6 +1,6 @@
 """Memory that generating one sample takes besides the weights, from the JSON files of a saved pipeline. Standard library only.
 
-The constants are upper bounds for the models of docs/reference/gpu-memory.md, and tests/integration/models/test_real_sizes.py
+The constants are upper bounds for the models of benchmarks/gpu.md, and tests/integration/models/test_real_sizes.py
 holds them against what PyTorch allocates. For other models they give the order of magnitude.
 """
 

@@ -1,4 +1,14 @@
-"""Conversion of published checkpoints, of models that diffusers does not carry, to folders in the format of diffusers."""
+"""Conversion of published checkpoints, of models that diffusers does not carry, to folders in the format of diffusers.
+
+Special cases:
+    * A checkpoint may be a file of torch, Lightning or DeepSpeed, or safetensors. If another file holds more than tensors, save
+      its state dict as safetensors, on a machine where its code may safely run.
+    * The result lies in `results/<run>/converted/<layout>-<digest>/`, which can be a model's `path` in other runs. You may
+      delete the checkpoint then. Only a change of the base or of the key `checkpoint` needs it again.
+    * Of the `base`, only the autoencoder, text encoder and tokenizer are downloaded, as far as the checkpoint lacks them.
+    * A conversion loads the whole checkpoint into memory, which takes 7.4 GB for VideoCrafter 2.
+    * For LaVie and VideoCrafter, `steps` and `guidance` default to those of the official scripts.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,14 @@
 """Download of saved models from the hub: which files of a repository are downloaded, and the record of a model's files.
 
 Only the fetch stage and the conversion download. Every other stage reads the files that they downloaded.
+
+Special cases:
+    * Only the weights of the chosen `variant` are downloaded, and neither exports such as ONNX nor the checkpoints of a
+      training. A class that the repository defines also gets the other data files in its folder.
+    * Every `.py` file is downloaded and hashed with the weights, whether or not it may run.
+    * If the Hub's cache was emptied, a stored run downloads the files that it recorded, and so keeps its samples.
+    * `revision` must be a commit. It is refused beside a local folder with the repository's name, whose files may differ from
+      that commit.
 """
 
 from __future__ import annotations

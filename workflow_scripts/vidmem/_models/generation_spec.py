@@ -1,4 +1,21 @@
-"""The settings by which a pipeline is loaded and called."""
+"""The settings by which a pipeline is loaded and called.
+
+Special cases:
+    * A change of `components`, `dtypes`, `quantization`, `first_frame`, `given_frames`, `drop_frames`, `arguments`, `vae` or
+      `compile` regenerates the samples. A change of `batch` or `offload` regenerates nothing.
+    * A sample's batch changes only its rounding: by at most one grey level of 255 in float32. In bfloat16, the tests allow a
+      mean of 5 levels after two steps. Stochastic schedulers draw their noise from the sample's seed, too.
+    * Latte and Stable Video Diffusion get one sample a call whatever `batch` is, because a batch would change their samples. So
+      do pipelines that take no list of inputs, such as Cosmos 3 and most that start from an image or a video.
+    * With `first_frame`, the model gets the target's frame at its own `size`, fitted as the source's key `fit` says. Stored
+      frames serve only if they have that aspect ratio and at least that size. Otherwise the training files must be there while
+      samples are generated and scored. `given_frames` are taken at the source's `fps`.
+    * A job has one GPU, so `device_map: balanced` splits a model between that GPU and the CPU. The tests only check that
+      `device_map` reaches diffusers.
+    * If one sample runs out of memory, it is tried twice more, and is then `failed`. If that happens in the autoencoder, the
+      job stops and suggests tiling.
+    * The job also stops if a pipeline returns latents, values out of range, or a wrong size or length.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,14 @@
-"""Load a saved pipeline from local files, with an error if anything is missing."""
+"""Load a saved pipeline from local files, with an error if anything is missing.
+
+Special cases:
+    * A model with missing, misshapen or surplus tensors is refused. diffusers alone would initialize missing ones at random,
+      and drop surplus ones, such as the scales of fp8.
+    * A `scheduler` is refused if it mixes data and noise differently from the model's training.
+    * For a custom pipeline under `trust_remote_code`, `pipeline` names the class as `model_index.json` does. There, `["file",
+      "Class"]` means `Class` in `file.py`. A name that diffusers does not know is taken from `pipeline.py`.
+    * The call of a custom pipeline must name its parameters, including `generator`.
+    * The loading messages of diffusers and transformers are in `results/<run>/logs/`.
+"""
 
 from __future__ import annotations
 

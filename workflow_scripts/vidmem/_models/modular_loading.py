@@ -1,6 +1,16 @@
 """Build a modular pipeline from local files.
 
 diffusers' own load_components would download from whatever repository the index names, and only logs a component that fails.
+
+Special cases:
+    * A model with a `modular_model_index.json` takes the keys of a classic pipeline, and `arguments` go to the inputs of its
+      blocks. The tested ones give the samples of their classic pipelines.
+    * All components must lie among the model's own files, so that they are pinned and hashed. If one lies in another
+      repository, the error gives the command that downloads it.
+    * Blocks that the repository defines need `trust_remote_code`.
+    * A folder that also has a `model_index.json` is read by that file. A modular class then runs its default blocks on these
+      components.
+    * `weights`, `quantization` and `device_map` are refused. Save the component as you need it, and name it under `components`.
 """
 
 from __future__ import annotations

@@ -1,4 +1,25 @@
-"""Find the class of a saved pipeline among those of diffusers and of our model families."""
+"""Find the class of a saved pipeline among those of diffusers and of our model families.
+
+Special cases:
+    * Image models ignore `frames`. Videos are stored and compared at the configured `fps`, even if `arguments` gives the
+      pipeline another rate.
+    * Height and width must be multiples of 8 for the U-Nets, of 32 for LTX and Wan 2.2 5B, and of 16 for the other tested
+      transformers. DiT, DDPM and LDM have a fixed size.
+    * The number of frames is 8 n + 1 for LTX and Cosmos 1, and 6 n + 1 for Mochi. It is 4 n + 1 for CogVideoX, Wan,
+      HunyuanVideo and later versions of Cosmos. Latte has a fixed length, and AnimateDiff a maximum.
+    * DDPM and LDM run only in float32.
+    * DiT takes a class number or label as its prompt. `unconditional: N` draws random classes.
+    * Stable Video Diffusion takes no prompt.
+    * Wan needs the package accelerate. Its autoencoder stays in float32, as in the official code.
+    * Flux 2 dev needs torchvision for its processor, which the tests replace with a stand-in.
+    * LTX-Video, CogVideoX, Mochi and Latte need sentencepiece and protobuf, unless they have a `tokenizer.json`.
+    * A prompt that the safety checker of Cosmos refuses gives a `failed` sample. The small transformers in the tests of Cosmos
+      take no padding mask.
+    * If a model generates sound, as LTX-2 does, a note beside the answer says that it was not compared. Samples that were
+      generated elsewhere get no such note.
+    * Some models cannot be inverted. LTX-2 denoises sound, too, and Cosmos 3 has text and video in one sequence. Cosmos 1 and
+      Predict 2 add noise and scale their latents in their own ways. `WanVideoToVideoPipeline` starts from a noised video.
+"""
 
 from __future__ import annotations
 

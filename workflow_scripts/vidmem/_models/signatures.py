@@ -232,6 +232,23 @@ def own_scale(pipeline: str, guidance: float, where: str = "models.<name>.guidan
 
     >>> own_scale("StableDiffusionPipeline", 5.0), own_scale("ZImagePipeline", 5.0), own_scale("ZImagePipeline", 1.0)
     (5.0, 4.0, 0.0)
+
+    Special cases:
+        * Z-Image, Krea 2 and Cosmos before version 3 add the guidance to the conditional prediction. In a configuration, write
+          the scale of their model card plus 1. `--model` does so by itself.
+        * For Stable Video Diffusion, `guidance` is the scale of the last frame, and `arguments: {min_guidance_scale: 1.0}` that
+          of the first.
+        * Qwen-Image gets `guidance` as its `true_cfg_scale`. Without a `negative_prompt` it gets a blank one, because it would
+          not guide otherwise.
+        * HunyuanVideo has its guidance recorded if you give `arguments: {true_cfg_scale}` and a `negative_prompt`.
+        * HunyuanVideo 1.5, HunyuanImage, Motif-Video and most modular pipelines keep their scale in a component, the guider.
+          `guidance` replaces that saved scale.
+        * LTX-2 makes up to two more passes a step, which `arguments: {stg_scale, modality_scale}` control. They are not
+          recorded as guidance, and the sound keeps its own scale.
+        * Guidance is recorded for each frame, or for each latent frame if the autoencoder compresses time. LTX-Video and Wan
+          leave out the frames that were given, and Stable Video Diffusion includes them.
+        * If a network's timestep cannot be found, as for HiDream and Kandinsky 5, the quantities that need it are left out, and
+          the log says so. Nothing is recorded for Z-Image, which takes its samples as a list.
     """
     least = _least_added(pipeline)
     if least is None:

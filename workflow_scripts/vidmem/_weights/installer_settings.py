@@ -1,6 +1,15 @@
 """Where the user's package installer looks for wheels, and how it reaches the network.
 
 vidmem downloads one wheel by itself, because an environment may have no pip. It reads the settings of uv and of pip for that.
+
+Special cases:
+    * Indexes and folders of wheels are read from `pip.conf`, `uv.toml`, `[tool.uv]` of the nearest project, and variables such
+      as `PIP_INDEX_URL`, `PIP_FIND_LINKS` and `UV_DEFAULT_INDEX`. PyPI is asked only if no other index replaces it.
+    * Credentials are read from the address of the index, from `.netrc`, and from `UV_INDEX_<NAME>_USERNAME` and `_PASSWORD`. A
+      keyring is not asked.
+    * All downloads of weights follow `HTTPS_PROXY`, `NO_PROXY` and pip's `proxy`.
+    * They trust the certificates of the system, `SSL_CERT_FILE` and `REQUESTS_CA_BUNDLE`, and follow pip's `cert`,
+      `client-cert` and `trusted-host`.
 """
 
 from __future__ import annotations

@@ -1,4 +1,11 @@
-"""Open a file of weights, or say why it cannot be used. A hash that the user has stated fits any file, even a web page."""
+"""Open a file of weights, or say why it cannot be used. A hash that the user has stated fits any file, even a web page.
+
+Special cases:
+    * A file for RAFT is a state dict with torchvision's names, as safetensors or from `torch.save`. Only its tensors are read.
+      The checkpoints of RAFT's authors have other names, and are refused.
+    * The files `plain-*.parquet` beside the weights hold the descriptors of plain images, by which blank frames are recognized.
+      They are rebuilt if they are missing or damaged.
+"""
 
 from __future__ import annotations
 

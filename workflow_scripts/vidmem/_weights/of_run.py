@@ -4,6 +4,19 @@ Other weights have one pinned hash. The default network has two origins, and the
 the file or hash that the user names, what the stored run was made with, and what the gate's older verdict was made with.
 Without any, the run takes what the user has, or what the download gives.
 A named file of torch is converted with the calibration of the stored run or the older verdict, if that was made from it.
+
+Special cases:
+    * Without a named file, a stored run or an older verdict of `vidmem gate`, a run takes the network in `results/weights/`, or
+      else that in your cache. A stored run downloads its own weights again if they are gone.
+    * To move a stored run from the wheel to Meta's file, name that file once with `--weights`.
+    * To replace your network with a new conversion of Meta's file, delete `sscd_int8*` in your cache, and start in a folder
+      without `results/`.
+    * A named TorchScript file with an unknown hash is accepted if its conversion passes the check on the built-in photographs.
+      The wheel's `sscd.onnx` is accepted, too. With another `descriptors.preset`, `--weights` names the weights of that preset.
+    * Only `watch` downloads the default network to a named path that does not exist yet.
+    * Jobs rerun when the hash of their weights changes, not the date. Inversions of version 0.1.0 record no hash, and are
+      assumed to match their audit's descriptors. After a change of weights, finish the inversions before you copy results
+      without their dates.
 """
 
 from __future__ import annotations

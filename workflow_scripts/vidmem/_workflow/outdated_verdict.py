@@ -1,4 +1,9 @@
-"""Put a verdict aside that later results contradict, as those of `vidmem content` may. Standard library only."""
+"""Put a verdict aside that later results contradict, as those of `vidmem content` may. Standard library only.
+
+Special cases:
+    * If `vidmem content` contradicts an earlier verdict, then the verdict, report, statement and tables of matches and
+      checkpoints get the prefix `outdated-`. Run the whole audit to renew them.
+"""
 
 from __future__ import annotations
 

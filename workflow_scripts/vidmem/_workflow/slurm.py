@@ -2,6 +2,23 @@
 
 The executor waits for ever for a controller that does not answer, and for a job that Slurm holds. A watching
 thread ends the run in the first case and names the job in the second.
+
+Special cases:
+    * After a job has used up its retries, the run ends once all jobs that were ready have finished. Ctrl-C ends it sooner. A
+      job that Slurm requeues uses no retry.
+    * A job array holds at most about forty tasks, so more shards give several arrays. Arrays need a tested version of the Slurm
+      plugin.
+    * `--jobs` and `--resources gpu=N` split a rule's shards into arrays that run one after another. For many small jobs, limit
+      the running tasks with a QOS instead.
+    * Jobs that a limit on submissions keeps out are offered again every 40 seconds, which uses no retry. A job fails if your
+      own limit refuses it for five minutes while you have no job in the queue. Check `slurm_account` then.
+    * `VIDMEM_CONTROLLER_PATIENCE_S` sets how many seconds the run waits for a controller that does not answer. Ending the run
+      can then take a quarter of an hour.
+    * If a restarted controller drains a node with "Duplicate jobid", run `scontrol update NodeName=... State=RESUME`.
+    * All jobs of a run are named after its "SLURM run ID", so `squeue --name ID` lists them. If `scancel` fails after Ctrl-C,
+      the run prints the command to repeat.
+    * Slurm's logs of finished jobs are deleted at once, and the others after ten days. Snakemake's own log is in
+      `.snakemake/log/`.
 """
 
 from __future__ import annotations

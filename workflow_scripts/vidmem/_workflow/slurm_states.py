@@ -2,6 +2,11 @@
 
 The controller decides while it knows a job: accounting lags, and calls a job ended that is still being killed or will be
 requeued. But the controller forgets an ended job after some minutes, and then accounting is asked.
+
+Special cases:
+    * A job that has left the queue counts as `LOST`, and is retried, if `sacct` names no end within five minutes. Without
+      accounting, that also happens to finished jobs if the site's `MinJobAge` is below two minutes.
+    * If `sacct` fails, the run says so and goes on. Jobs that the controller has forgotten wait until it answers.
 """
 
 from __future__ import annotations

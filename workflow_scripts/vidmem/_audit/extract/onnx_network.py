@@ -1,7 +1,7 @@
 """A network of 8-bit integers from an ONNX file as a torch module, for devices on which ONNX Runtime does not run it.
 
 Convolutions multiply the integers themselves. These are exact in every format with eight bits of precision, so that a GPU may
-use its fast one (TF32). Sums are kept in float32. docs/reference/benchmarks.md says how much depends on the integers.
+use its fast one (TF32). Sums are kept in float32. benchmarks/gpu.md says how much depends on the integers.
 """
 
 from __future__ import annotations

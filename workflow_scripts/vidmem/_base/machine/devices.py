@@ -3,6 +3,13 @@
 On one machine nothing divides the GPUs among jobs. So a job locks the lock file of a GPU before torch is imported. The kernel
 drops the lock when the process dies, however it dies. The same holds among the GPUs of a Slurm allocation, in which a whole run
 may take place. A job that was submitted on its own finds its GPU free.
+
+Special cases:
+    * A job waits if other runs of vidmem hold all GPUs, and so does `vidmem invert`. A call from Python claims no GPU, nor does
+      `invert` for a model that a function builds.
+    * With a CPU build of torch, an old card or an old driver, `device: auto` takes the CPU and says why. On a cluster and with
+      `--sdm conda`, only the job's log says it.
+    * The last bits of a feature may depend on its batch, and so on whether its job resumed.
 """
 
 from __future__ import annotations

@@ -4,6 +4,15 @@ This module decides which errors are such faults. Code that turns an error into 
 `raise_if_machine_fault`. The work is then tried again with less, or the run stops. So no table and no cache records the fault.
 
 Standard library only. The errors of torch, ONNX Runtime, OpenCV and FAISS have no common class, and are known by their words.
+
+Special cases:
+    * A stale handle or a lost connection of a network file system is tried again, like a lack of memory. An I/O error of one
+      file is still that file's status.
+    * A batch beyond the size limits of CUDA or cuDNN is halved. The job stops if one item is too large.
+    * Only SSCD, RAFT, generation, and the reading and refining of videos try again with less. A shortage in any other step
+      stops the job.
+    * A damaged file that states an absurd size also makes FFmpeg report a lack of memory. vidmem can tell the two apart only if
+      2 GiB are free. With less, the run stops and names the file, which you can `--exclude`.
 """
 
 from __future__ import annotations

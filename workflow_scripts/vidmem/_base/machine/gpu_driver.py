@@ -15,8 +15,8 @@ WSL = "/usr/lib/wsl/lib"
 def visible_gpus() -> list[str]:
     """Numbers of the GPUs that this process may use, found without importing torch.
 
-    For tests, VIDMEM_PRETEND_GPUS=4 pretends that there are four; the computation then stays on the CPU. Slurm also divides
-    pretended GPUs among its jobs.
+    For dry runs and tests, VIDMEM_PRETEND_GPUS=4 pretends that there are four; the computation then stays on the CPU.
+    Slurm also divides pretended GPUs among its jobs.
     """
     pretended, visible = os.environ.get("VIDMEM_PRETEND_GPUS"), os.environ.get("CUDA_VISIBLE_DEVICES")
     if pretended and "SLURM_JOB_ID" not in os.environ:

@@ -3,6 +3,13 @@
 The sizes come from the public configurations of CompVis/latent-diffusion (celebahq-ldm-vq-4, ffhq-ldm-vq-4). Stable Diffusion
 and VideoCrafter use the official names, too. diffusers has these networks; only the names of the weights and the order of the
 attention weights differ.
+
+Special cases:
+    * The face models take `pipeline: LDMPipeline`, `layout: ldm` and `size: [256, 256]`. The default `variant: ema` has the
+      weights that the authors sample from.
+    * The LSUN bedrooms model has the same networks. The LSUN churches model has another autoencoder, and is refused.
+    * These models sample with eta 0, unless you set `arguments: {eta: 1.0}`. The official script uses eta 1 and 50 steps, and
+      the published FFHQ samples took 200 steps.
 """
 
 from __future__ import annotations

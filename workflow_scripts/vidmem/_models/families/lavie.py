@@ -4,6 +4,14 @@ This is our own code, written after the paper and the public repository Vchitect
 The weights keep their official names. The network differs from a video U-Net of diffusers in two ways. Every spatial
 transformer block has one temporal attention inside, with rotary positions and a learned bias for every distance in time.
 Normalisation outside the transformers is over all frames of a clip.
+
+LaVie's resnet.py and unet_blocks.py come from mirrors (rigelshysaj/LaVie, camenduru/LaVie-hf), and its rotary embedding from
+lucidrains/rotary-embedding-torch.
+
+Special cases:
+    * LaVie samples with DDPM and without a timestep offset, as diffusers 0.16 did.
+    * LaVie's official environment lacks ftfy, and so splits prompts in a simpler way. vidmem uses the fast tokenizer of
+      transformers.
 """
 
 from __future__ import annotations

@@ -4,6 +4,12 @@ This is our own code, written after the paper and the public repository Tobi-r9/
 keep their official names. RaMViD is trained to fill in missing frames from given ones. In a share of the training steps (0.75
 on UCF-101, 0.25 on Kinetics-600 and BAIR) no frame is given. Here it generates without given frames, as the official sampler
 does with --cond_generation False.
+
+Special cases:
+    * RaMViD's official script conditions on a first frame by default, and vidmem does not. The script truncates pixels to 8
+      bits, and vidmem rounds them.
+    * RaMViD supports only ancestral sampling, because the official DDIM loop needs conditioning frames.
+    * The variant `bair` needs `frames: 20`. The published checkpoints were trained with up to four conditioning frames (K = 4).
 """
 
 from __future__ import annotations

@@ -4,7 +4,7 @@ The rest of the code reads everything about a family from its record. The record
 accepts, the converter of official checkpoints, and the module of saved pipelines. It also has the latent axes of the networks
 and the sizes that a preflight expects.
 
-Sources of the numbers: docs/reference/converted-models.md.
+Tensor names follow the official loading code, and tests/integration/models/families/ checks them at the published sizes.
 
 Standard library only: the workflow reads the records without importing torch. So a record names its module as text, and the
 module is imported when a function needs it.

@@ -3,6 +3,19 @@
 This is our own code, written after the papers and the public repository AILab-CVC/VideoCrafter (lvdm/modules, lvdm/models,
 configs). The U-Net keeps its official names except a misspelt one. A spatial transformer works within one frame. A temporal
 transformer works on one place in all frames. Spatial blocks normalise every frame alone, temporal blocks all frames of a clip.
+
+The configuration of VideoCrafter 2 comes from a fork (minotake-match-life/VideoCrafter).
+
+Special cases:
+    * The variants of VideoCrafter are `v1-512`, `v1-1024` and `v2-512`. `v1-1024` needs `size: [576, 1024]`. The model of April
+      2023 is another network, and is not supported.
+    * VideoCrafter 1 has two files at 320 x 512. That of 6 December 2023 is `v1-512`, and that of October 2023 needs `variant:
+      v2-512`. The conversion reports which it found.
+    * VideoCrafter samples with DDIM and eta 1, at the official timesteps, so a request for 60 steps gives 63. The run script of
+      `v1-512` was not found, so its guidance follows the other variants.
+    * `v1-1024` and `v2-512` are conditioned on 28 frames a second, as in the official script, unless `arguments: {fps}` says
+      otherwise. They scale their latents by timestep, and refuse schedulers that cannot.
+    * `configs/paper-video.yaml` runs VideoCrafter in float16, and the official script in float32.
 """
 
 from __future__ import annotations

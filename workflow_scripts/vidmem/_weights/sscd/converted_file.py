@@ -1,6 +1,16 @@
 """The file of a converted network. It ends with its calibration, the hash of its source, and a checksum.
 
 So a conversion can be recognized, and its damage noticed, without the original.
+
+Special cases:
+    * The conversion rounds each activation to a byte, within a range that was measured once. A set of such ranges is a
+      *calibration*. Each calibration gives slightly other scores, and so has its own hash in features, caches and verdicts.
+    * New conversions of Meta's file have calibration 2 and the hash `081a3658`. Its ranges lie between those of photographs and
+      the wider ones of drawings, text and flat colours.
+    * vidmem 0.4.0 had calibration 1, with the ranges of photographs. Its hash `9f26bd4c` is the one that `sha256sum` prints for
+      Meta's file. The wheel's network has the hash `86386042`.
+    * A stored run, and a gate with an older verdict, rebuild their own calibration from Meta's file. To choose one for a
+      download, state its hash, as in `weights: {descriptors: {sha256: "9f26bd4c"}}`.
 """
 
 from __future__ import annotations

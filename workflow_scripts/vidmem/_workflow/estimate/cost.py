@@ -1,4 +1,19 @@
-"""Cost of an audit before it runs: jobs, hours, storage, network calls and downloads, each as one figure."""
+"""Cost of an audit before it runs: jobs, hours, storage, network calls and downloads, each as one figure.
+
+Special cases:
+    * Run the estimate without `--sdm conda`. The default corpus takes videos from Python packages, and no single stage's
+      environment has them all.
+    * The keys `estimate.clips`, `estimate.heldout` and `estimate.prompts` count only while the data is missing. The other keys
+      always replace what the estimate finds.
+    * The length of a list with more than 100,000 rows is extrapolated from its first rows and its file size. Each item then
+      counts as having its own caption, unless `estimate.prompts` states their number.
+    * Without a video to look at, the estimate assumes 10 seconds at 30 Hz. It assumes 596 x 336 pixels for WebVid, 320 x 240
+      for UCF-101, and else 1280 x 720.
+    * A search of an index is priced as an exact scan.
+    * Finished jobs of `describe_frames` and `compute_flow` in any of your runs give the rates of descriptors and flow. Finished
+      GPU jobs of this run give the time of the other shards. A job that resumed shows only its last attempt, so the figure is
+      then too low.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,17 @@
-"""The seconds of one network evaluation: as stated, as measured, as counted from the model's files, or as assumed."""
+"""The seconds of one network evaluation: as stated, as measured, as counted from the model's files, or as assumed.
+
+Special cases:
+    * A *network evaluation* is one pass of one sample through the denoiser. A step with guidance takes 2, and a backward pass
+      1, because the weights are frozen. A probe of a prompt's first two steps takes 4, plus 2 each for `alignment` and
+      `curvature`.
+    * `estimate.seconds` states its time. Otherwise finished jobs of this run give it, scaled by frames times pixels if the size
+      has changed.
+    * Without either, the denoiser's operations are counted and divided by an assumed speed. That serves on a CPU, and for
+      inversions of a model that is on this machine.
+    * For generation on a GPU, the estimate assumes 0.1 seconds for each megapixel of a sample. Up to 64 pixels a side it
+      assumes ten times that, because such models have no autoencoder. If the weights are here, and their counted arithmetic and
+      offload take longer, that time holds.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,13 @@
 """The locks of a run: no other start makes files of the same results/<run>, or the same weights or reference models.
 
 Snakemake's own lock is not enough, because any run that ends in the same folder removes it.
+
+Special cases:
+    * The lock is the file `results/<run>.lock`. Other audits, dry runs, `preflight` and `estimate` can run at the same time.
+      `--nolock` turns locking off.
+    * A dead process releases its lock. A start on another node may take 30 seconds to see that.
+    * After SIGTERM or a closed terminal, `vidmem` ends its jobs, and exits with 128 plus the number of the signal. Plain
+      `snakemake` waits for its running jobs after SIGTERM.
 """
 
 from __future__ import annotations

@@ -1,4 +1,15 @@
-"""Choose how a model is loaded so that it fits its device, and say that in one line. All memory is computed, not measured."""
+"""Choose how a model is loaded so that it fits its device, and say that in one line. All memory is computed, not measured.
+
+Special cases:
+    * The choice is made for the smallest visible GPU, or for the main memory if there is none. On a cluster, each job chooses
+      the offload for the GPU that it gets. If its cards are larger than the assumed one, `--dtype float32` may fit, too.
+    * `audit --model` takes as many samples a call as fit, up to 4. It writes its choice into `audit.yaml` where that differs
+      from the defaults.
+    * `invert` takes float32 where the inversion needs it, the least offload that fits, and as many samples a call as fit. It
+      decodes in tiles once memory has run out. From Python, it chooses the offload if you pass `offload=None`. Stored
+      inversions keep their number format.
+    * Nothing is fitted for a model that a function builds, that is quantized, or that has a `device_map`.
+"""
 
 from __future__ import annotations
 

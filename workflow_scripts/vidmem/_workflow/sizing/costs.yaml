@@ -1,5 +1,5 @@
 # What a job of each rule costs. The requests of the rules, the slices, `vidmem estimate` and the preflight follow from it.
-# docs/reference/scale.md says what was measured.
+# benchmarks/rehearsal/README.md says what was measured.
 
 # Times are CPU seconds of a core that takes so long for the probe of `vidmem estimate`.
 probe_s: 0.0103

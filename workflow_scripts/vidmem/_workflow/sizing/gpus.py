@@ -1,6 +1,14 @@
 """How a run uses its GPUs: the layout of a new audit, the search, and the memory that a model needs on its host.
 
 This module uses the standard library only, because every job reads the configuration with it.
+
+Special cases:
+    * On a cluster, `gpus: all` computes descriptors on GPUs if the profile has `slurm_gpu_partition` or `slurm_gpu_model`.
+      `--resources gpu=N` or a model that generates is enough, too, unless `set-resources` gives single rules their partition or
+      GPUs.
+    * On one machine, a job that decodes videos for its GPU gets that GPU's share of the cores, and a job with a diffusion model
+      gets half of it. For large videos, decoding is still slower than SSCD. `vidmem estimate` shows that wait as *GPU
+      reserved*.
 """
 
 from __future__ import annotations

@@ -1,4 +1,17 @@
-"""What a job asks of a cluster: the prediction of the cost model, with a margin. Each retry asks for more."""
+"""What a job asks of a cluster: the prediction of the cost model, with a margin. Each retry asks for more.
+
+Special cases:
+    * A small job asks for 1 to 4 cores. A large one gets enough to end within 4 hours at a third of the assumed speed, and to
+      keep its GPU busy.
+    * A job asks for at least 2 to 6 GB, by its rule. One that loads a model adds 1.25 times the weights, and mostly asks for 2
+      to 24 hours.
+    * On one machine, no request holds a job back, unless you limit it with `--resources`. Without a profile, `vidmem preflight`
+      compares each job with the memory of this machine.
+    * A copied profile stays valid in later versions. If a required line is missing, the run names it, and proceeds as if it
+      were there.
+    * `results/<run>/benchmarks/` has the time and memory that each job took. A local job of under two seconds has only its
+      time.
+"""
 
 from __future__ import annotations
 

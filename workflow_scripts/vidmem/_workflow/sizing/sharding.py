@@ -1,4 +1,16 @@
-"""Choose the shards, slices and blocks of each corpus. A stated number wins, then that of the stored run, then the size."""
+"""Choose the shards, slices and blocks of each corpus. A stated number wins, then that of the stored run, then the size.
+
+Special cases:
+    * A corpus gets at least 2 shards, and one for each GPU that extracts its features. The `shards: 1` that the command writes
+      for a small corpus is only a minimum.
+    * Samples, controls and searches get as many shards as the largest corpus, up to 16, or more if a model on GPUs needs them.
+      The key `sample_shards` replaces that number.
+    * The motion of a large corpus of whole videos is scanned in *slices*, and its captions are curated in *blocks*. The keys
+      `slices` and `curation.blocks` replace their numbers.
+    * A run keeps these numbers in `results/<run>/sharding.json`. Another `fraction` of a source may give it more shards. A line
+      says if stated or stored shards leave GPUs idle.
+    * While a source is missing, `estimate.clips` and `estimate.video_s` stand in for its size.
+"""
 
 from __future__ import annotations
 
@@ -20,10 +32,13 @@ from .stored import MAX_SHARDS, read_record, shards_of_files, update_record
 from .table import cost_table
 
 SHARD_VIDEOS = 12_500
+"""Most videos in a shard."""
 SHARD_IMAGES = 50_000
+"""Most images in a shard."""
 SHARD_PAIRS = 1_500_000
+"""Most frame pairs in a shard of whole videos. That is about 10,000 videos of WebVid."""
 SHARD_MEGAPIXELS = 2_000_000
-"""A shard has at most so many videos, images, frame pairs and decoded megapixels. That is about 10,000 videos of WebVid."""
+"""Most decoded megapixels in a shard of whole videos."""
 UNSLICED_PAIRS = 4_500_000
 """Frame pairs of a corpus up to which the jobs that search its motion scan it themselves: 30,000 videos of WebVid."""
 BLOCK_DESCRIPTORS = 300_000
