@@ -1,4 +1,4 @@
-"""Print the tables of docs/reference/gpu-memory.md. It needs no GPU and no weights, but `extraction` needs torchvision."""
+"""Print the tables of benchmarks/gpu.md. It needs no GPU and no weights, but `extraction` needs torchvision."""
 
 import argparse
 import sys

@@ -1,6 +1,6 @@
 # Video diffusion transformers against OpenVid-1M: CogVideoX, LTX-Video, Wan 2.1, HunyuanVideo, Mochi 1, Latte.
 # None discloses its training data, so a match is evidence but its absence is not. Use a better corpus if you know one.
-# HunyuanVideo and Mochi need a GPU of 40 GB, and the others one of 24 GB: docs/reference/gpu-memory.md.
+# HunyuanVideo and Mochi need a GPU of 40 GB, and the others one of 24 GB: benchmarks/gpu.md.
 # Requirements:   vidmem preflight configs/video-dit.yaml
 # Cost:           vidmem estimate configs/video-dit.yaml
 run: video-dit

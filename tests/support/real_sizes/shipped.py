@@ -1,4 +1,4 @@
-"""What the shipped configurations run on a GPU, and the cards that docs/reference/gpu-memory.md names for it."""
+"""What the shipped configurations run on a GPU, and the cards that docs/reference/gpus.md names for it."""
 
 from __future__ import annotations
 
