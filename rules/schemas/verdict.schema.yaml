@@ -1,4 +1,4 @@
-# Generated from workflow_scripts/vidmem/_records by `python -m vidmem._workflow.record_reference .`
+# Generated from the records in `workflow_scripts/vidmem/_records` by `python -m vidmem._reference`. Do not edit it by hand.
 $schema: https://json-schema.org/draft/2020-12/schema
 title: verdict of a vidmem audit
 type: object

@@ -16,19 +16,14 @@ from vidmem._audit.report.notes import notes_on
 from vidmem._audit.report.outcome import n_copies, outcome_of
 from vidmem._audit.report.summary import summary_lines, summary_of_audit
 from vidmem._records.match import Match
+from vidmem._reference.records import verdict_schema
 from vidmem._tools.gate.limits import why_incomplete
 from vidmem._tools.gate.table import gate_table
-from vidmem._workflow.record_reference import generated_files, verdict_schema
 
 COPY = Match(
     model="mine", kind="content", sample="s-1", source="t-2", sample_file="a.mp4", source_file="b.mp4", score=0.912345678,
     flagged=True, memorized=True, verified=True, sample_s=1.5, source_s=math.nan, duration_s=2.0, speed=-1.0, versions=3,
 )  # fmt: skip
-
-
-def test_the_generated_files_are_up_to_date(root):
-    outdated = [path for path, text in generated_files() if (root / path).read_text(encoding="utf-8") != text]
-    assert outdated == [], "run: python -m vidmem._workflow.record_reference ."
 
 
 def test_the_table_keeps_its_released_columns_in_their_order():

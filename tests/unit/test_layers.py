@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from vidmem._base.code_digest import imported_modules
+from vidmem._base.code_digest import imported_modules, script_modules
 
 LAYERS = (
     ("errors", "_records"),
@@ -43,6 +43,7 @@ LAYERS = (
     ("_api",),
     ("_tools/follow", "_invmm/call"),
     ("_cli", "extend", "metrics"),
+    ("_reference",),
     ("_compat/forwarding",),
     ("__init__", "__main__"),
 )
@@ -127,6 +128,13 @@ def test_the_audit_and_the_papers_import_no_tool(root):
     library = root / "workflow_scripts/vidmem"
     modules = [name for name in modules_of(library) if name.startswith(("_audit", "_video_paper", "_invmm/method"))]
     assert [name for name in imported_modules(library, modules) if name.startswith("_tools")] == []
+
+
+def test_no_rule_depends_on_the_generator_of_the_manual(root):
+    """Else a new wording of a page would change a digest, and repeat a job."""
+    scripts = root / "workflow_scripts"
+    used = {module for script in scripts.glob("*.py") for module in script_modules(scripts, script.stem)}
+    assert [module for module in used if module.startswith("_reference")] == []
 
 
 def test_the_library_imports_itself_by_relative_names(root):

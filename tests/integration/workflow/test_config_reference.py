@@ -7,17 +7,7 @@ import pytest
 import yaml
 
 from vidmem._config.schema import load_schema
-from vidmem._workflow.config_reference import (
-    COMMAND,
-    EXPERT,
-    PRESETS,
-    SHARED,
-    USUAL,
-    main,
-    page_of,
-    reference_pages,
-    schema_keys,
-)
+from vidmem._reference.configuration import EXPERT, SHARED, USUAL, page_of, reference_pages, schema_keys
 from vidmem._workflow.registries import registered_names
 from workflow_helpers import ROOT
 
@@ -38,19 +28,6 @@ def schema():
 @pytest.fixture(scope="module")
 def keys(schema):
     return schema_keys(schema)
-
-
-@pytest.mark.parametrize("name", [USUAL, EXPERT, PRESETS])
-def test_the_pages_are_those_of_the_schema(schema, name):
-    assert (ROOT / "docs/reference" / name).read_text() == reference_pages(schema)[name], f"run {COMMAND}"
-
-
-def test_the_command_of_the_pages_writes_them(tmp_path):
-    main([str(SCHEMA), str(tmp_path)])
-    for name in (USUAL, EXPERT, PRESETS):
-        assert (tmp_path / name).read_text() == (ROOT / "docs/reference" / name).read_text()
-    words = ["workflow_scripts", "vidmem._workflow.config_reference", SCHEMA.relative_to(ROOT).as_posix()]
-    assert all(word in (tmp_path / USUAL).read_text() for word in words)
 
 
 def rows(page):

@@ -9,7 +9,7 @@ import yaml
 from vidmem._compat.settings import translate
 from vidmem._config.completion import complete_config, preset_notices
 from vidmem._metrics.motion_rule import MotionRule
-from vidmem._workflow.config_reference import schema_keys
+from vidmem._reference.configuration import schema_keys
 from vidmem.errors import VidmemError
 from workflow_helpers import config_in
 

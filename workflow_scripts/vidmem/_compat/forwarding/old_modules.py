@@ -269,7 +269,7 @@ MOVED = {
     "planning._sides": "_workflow.setup.sides",
     "planning._whole_videos": "_workflow.estimate.sizes",
     "planning.amount_needs": "_workflow.preflight.amount_needs _compat.forwarding.old_estimate",
-    "planning.config_reference": "_workflow.config_reference",
+    "planning.config_reference": "_compat.forwarding.old_config_reference _reference.configuration _reference.pages",
     "planning.data_needs": "_workflow.preflight.data_needs",
     "planning.dry_run": "_workflow.estimate.dry_run",
     "planning.estimate": "_workflow.estimate.cost _workflow.estimate.dry_run _workflow.estimate.quantities"

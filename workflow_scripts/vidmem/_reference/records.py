@@ -1,31 +1,24 @@
-"""Generate the verdict's JSON Schema, and the reference pages of the verdict and of the matches, from the records.
-
-python -m vidmem._workflow.record_reference .
-"""
+"""Generate the verdict's JSON Schema, and the reference pages of the verdict and of the matches, from the records."""
 
 from __future__ import annotations
 
-import argparse
-import ast
 import inspect
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import fields
-from itertools import pairwise
-from pathlib import Path
 from types import NoneType, UnionType
 from typing import Annotated, Any, Literal, NamedTuple, NotRequired, Union, get_args, get_origin, get_type_hints, is_typeddict
 
 import yaml
 
 from .._base.reasons import Code
-from .._base.store import save_text
 from .._records.answer import Definition
 from .._records.match import CSV_COLUMNS, FORMER_FLAGGED, JSON_KEYS, Match, StoredMatch
 from .._records.verdict import ModelFiles, Verdict
+from .pages import meanings_in, notice, page, table
 
 SCHEMA = "rules/schemas/verdict.schema.yaml"
-GENERATED = "Generated from workflow_scripts/vidmem/_records by `python -m vidmem._workflow.record_reference .`"
+SOURCE = "the records in `workflow_scripts/vidmem/_records`"
 PLAIN_TYPES = {str: "string", int: "integer", float: "number", bool: "boolean", NoneType: "null"}
 IN_WORDS = {str: "text", int: "whole number", float: "number", bool: "true or false", NoneType: "null", Any: "any value"}
 OPEN_RECORDS = (Definition, ModelFiles)
@@ -42,22 +35,6 @@ class Key(NamedTuple):
     type: Any
     meaning: str
     is_required: bool
-
-
-def meanings_in(record: type) -> dict[str, str]:
-    """Attribute of a class -> the docstring below its declaration, on one line. Those of its base classes come first."""
-    (definition,) = ast.parse(inspect.getsource(record)).body
-    assert isinstance(definition, ast.ClassDef)
-    meanings: dict[str, str] = {}
-    for base in definition.bases:
-        inherited = getattr(inspect.getmodule(record), ast.unparse(base), None)
-        if is_typeddict(inherited):
-            meanings |= meanings_in(inherited)  # type: ignore[arg-type]
-    for declaration, following in pairwise(definition.body):
-        if isinstance(declaration, ast.AnnAssign | ast.Assign) and isinstance(following, ast.Expr):
-            target = declaration.target if isinstance(declaration, ast.AnnAssign) else declaration.targets[0]
-            meanings[ast.unparse(target)] = " ".join(ast.literal_eval(following.value).split())
-    return meanings
 
 
 def keys_of(record: Any) -> list[Key]:
@@ -157,10 +134,7 @@ def _without_links(text: str) -> str:
 def verdict_page() -> str:
     """The page that lists every key of verdict.json."""
     lines = [
-        "# The keys of verdict.json",
-        f"<!-- {GENERATED} -->",
-        "This page is generated from the record of a verdict. [Files](files.md#verdictjson) says which keys to read first,\n"
-        f"and `{SCHEMA}` has the same as a JSON Schema.",
+        f"[Files](files.md#verdictjson) says which keys to read first,\nand `{SCHEMA}` has the same as a JSON Schema.",
         "An *optional* key applies only to some audits, or is missing from the verdicts of earlier releases.\n"
         "Names, paths, prompts and reasons may hold any text of your files, so escape them before you show them.",
     ]
@@ -170,8 +144,8 @@ def verdict_page() -> str:
             (f"`{key.name}`", _in_words(key.type) + ", *optional*" * (not key.is_required), key.meaning)
             for key in keys_of(record)
         ]
-        lines += [f"## {record.__name__}", summary or "", _table(("key", "type", "meaning"), rows)]
-    return "\n\n".join(lines) + "\n"
+        lines += [f"## {record.__name__}", summary or "", table(("key", "type", "meaning"), rows)]
+    return page("The keys of verdict.json", SOURCE, *lines)
 
 
 def matches_page() -> str:
@@ -180,17 +154,15 @@ def matches_page() -> str:
     columns = [(f"`{column}`", _in_words(_without_none(types[name])), meanings[name]) for name, column in CSV_COLUMNS.items()]
     codes = [(f"`{Code[name].value}`", meaning) for name, meaning in meanings_in(Code).items()]
     lines = [
-        "# The columns of matches.csv",
-        f"<!-- {GENERATED} -->",
-        "This page is generated from the record of a match. [Tables](tables.md#matches) says which rows the table has.",
-        _table(("column", "type", "meaning"), columns),
+        "[Tables](tables.md#matches) says which rows the table has.",
+        table(("column", "type", "meaning"), columns),
         "## Reason codes",
         "The wording of a reason may change in any release, so programs should read its code.\n"
         "A row with several reasons has several codes, separated by `; `. The first is the main one.\n"
         "The tables that the Python calls return have no column of codes.",
-        _table(("code", "meaning"), codes),
+        table(("code", "meaning"), codes),
     ]
-    return "\n\n".join(lines) + "\n"
+    return page("The columns of matches.csv", SOURCE, *lines)
 
 
 def _in_words(declared: Any) -> str:
@@ -210,25 +182,9 @@ def _in_words(declared: Any) -> str:
     return IN_WORDS[declared]
 
 
-def _table(heads: Sequence[str], rows: Sequence[Sequence[str]]) -> str:
-    return "\n".join(f"| {' | '.join(cells)} |" for cells in (heads, ["---"] * len(heads), *rows))
-
-
 def generated_files() -> Iterator[tuple[str, str]]:
     """Yield the path in the repository and the text of each file that comes from the records."""
-    yield SCHEMA, f"# {GENERATED}\n{yaml.safe_dump(verdict_schema(), sort_keys=False, width=124, default_flow_style=None)}"
+    schema = yaml.safe_dump(verdict_schema(), sort_keys=False, width=124, default_flow_style=None)
+    yield SCHEMA, f"# {notice(SOURCE)}\n{schema}"
     yield "docs/reference/verdict.md", verdict_page()
     yield "docs/reference/matches.md", matches_page()
-
-
-def main() -> None:
-    """Write the files below the folder that the command line names."""
-    parser = argparse.ArgumentParser(description=main.__doc__)
-    parser.add_argument("repository", type=Path)
-    root = parser.parse_args().repository
-    for path, text in generated_files():
-        save_text(root / path, text)
-
-
-if __name__ == "__main__":
-    main()
