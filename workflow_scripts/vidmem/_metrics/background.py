@@ -2,7 +2,16 @@
 
 A pan, a zoom or a thing that scrolls fills the low spatial frequencies of a flow field. Two clips that pan agree there,
 although neither is a copy of the other. A whitened field has each of its frequencies divided by how much of it is common.
-docs/reference/methods/motion.md derives the measure.
+benchmarks/motion_field.md derives the measure.
+
+Special cases:
+    * The background of WOFS-k comes from held-out and training videos, or from a seeded subset of them. No video is scored
+      with a spectrum that it helped to estimate.
+    * A small corpus gives an unreliable spectrum. It is filled up to 250 fields with a built-in spectrum if it has fewer than
+      16, or if COFS decides the answer. One training video is then enough.
+    * Every score records the digest of its background in the column `preset`. `motion.background.file` must come from an
+      audit with comparable flows.
+    * Where COFS decides the answer, WOFS-k is shown, but flags nothing. The tables report OFS-k, too.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """COFS: how alike two clips move apart from their cameras, over a whole aligned segment and at any speed.
 
 The cosines of the aligned flow fields are summed, and divided by the spread that chance gives this sum. Motion that stays the
-same for many frames therefore counts once. docs/reference/methods/motion.md derives the measure, which is ours.
+same for many frames therefore counts once. docs/reference/methods/motion.md has the equation, which is ours.
 
 This file is written as a plugin would be. It uses only names of vidmem.extend, and ends in the record that other code reads.
 """

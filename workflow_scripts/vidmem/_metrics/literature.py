@@ -1,4 +1,9 @@
-"""The numbers by which other papers measure memorization. docs/reference/methods/literature.md has their sources."""
+"""The numbers by which other papers measure memorization. benchmarks/literature.md has their sources.
+
+Special cases:
+    * If the samples may be merely pale, bright or few, the pixel rules warn about the range of values, but keep their number.
+      `check_scale=False` turns the check off.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Prompts of a model while a target is inverted: none, the empty prompt, the caption, or one optimised with the noise."""
+"""Prompts of a model while a target is inverted: none, the empty prompt, the caption, or one optimised with the noise.
+
+Special cases:
+    * The mode `prompt` optimizes the tokens between the first and the last. The prompt adds no divergence to the loss or the
+      score, and all samples of a test share one drawn prompt.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +26,8 @@ MODES = ("none", "empty", "caption", "prompt", "embedding")
 - embedding: free text embeddings, which are optimised.
 """
 
-TEMPERATURE = 2.0  # temperature of the Gumbel-softmax, as in the official code
+TEMPERATURE = 2.0
+"""Temperature of the Gumbel-softmax from which a soft prompt is drawn, as in the official code."""
 EMBEDDINGS = (PROMPT, "pooled_projections", "added_cond_kwargs.text_embeds")
 """Arguments of a denoiser that mode embedding optimises. Others, such as masks, are those of the empty prompt."""
 COPIES = 6  # tensors of a soft prompt in memory: logits, gradient, two moments, and the drawn words with their gradient

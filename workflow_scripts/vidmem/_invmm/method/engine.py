@@ -3,6 +3,21 @@
 Images are independent: their losses are summed, Adam is element-wise, and every random number comes from a stream keyed by
 (seed, image id, check). So the score of an image does not depend on the other images of the batch. A run that was killed goes
 on from its last checkpoint and ends with equal results. No step makes the CPU wait for the GPU.
+
+Special cases:
+    * The same seed gives different noise on a GPU and on a CPU. TF32 is off during the optimization.
+    * `vidmem invert` loads a model in bfloat16 if float32 would not fit, and on a GPU if the denoiser has a billion
+      parameters or more. The loss, the noise and Adam stay in float32.
+    * If a GPU runs out of memory, each pass takes half as many samples. If the autoencoder does, it goes on in tiles, and the
+      answer says so.
+    * Even with offload or fp8 storage, the backward pass needs the weights on the device, in the precision of the
+      computation. So a pass holds the whole denoiser, or with gradient checkpointing about two of its blocks.
+    * The optimization uses no classifier-free guidance. A guidance scale that is an input of the network, as in Flux, keeps
+      its configured value.
+    * A model with two denoisers switches between them at the pipeline's `boundary_ratio`. Adapters are merged when the model
+      is loaded.
+    * A given frame that lies among the latents counts neither in the loss nor in the score.
+    * Pipelines that are listed as not inverted are refused before their weights are loaded, and others only afterwards.
 """
 
 from __future__ import annotations

@@ -1,4 +1,10 @@
-"""Named groups of the images to invert, such as confirmed and normal ones: the key `groups` of an inversion."""
+"""Named groups of the images to invert, such as confirmed and normal ones: the key `groups` of an inversion.
+
+Special cases:
+    * With `groups: groups.csv`, every listed image that has a group is inverted. Paths are relative to their source's folder.
+      Groups that are defined by conditions get `images_each` random images.
+    * Groups must not overlap or be empty. If there are several, one must be named `normal`, `held-out` or `heldout`.
+"""
 
 from __future__ import annotations
 

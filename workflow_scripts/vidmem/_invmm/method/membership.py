@@ -1,6 +1,11 @@
 """Was an image in the training data? Two published baselines, to tell membership from memorization.
 
 The loss may reveal that a model saw an image once, although the model never reproduces it. InvMM measures reproduction.
+
+Special cases:
+    * `loss` is the negative training loss at ten noise levels, with four draws each. `secmi` is the negative error of one
+      step forward and back, after ten deterministic steps of noising. Both use the caption if the inversion does.
+    * The guidance magnitude needs the mode `caption`. It is the mean over four draws of noise at the first step.
 """
 
 from __future__ import annotations
@@ -16,7 +21,8 @@ from .adapters import InvertibleModel
 from .engine import Target
 from .plans import HOPS, LEVELS, NOISES
 
-REACH = 0.1  # SecMI's time as a share of the schedule
+REACH = 0.1
+"""Fraction of the noise schedule up to which SecMI noises an image."""
 
 
 def membership_scores(model: InvertibleModel, targets: Sequence[Target], seed: int, mode: str) -> dict[str, np.ndarray]:

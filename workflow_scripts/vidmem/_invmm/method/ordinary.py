@@ -1,4 +1,9 @@
-"""How often a model shows an item without any inversion. A score tells something new only about items that it rarely shows."""
+"""How often a model shows an item without any inversion. A score tells something new only about items that it rarely shows.
+
+Special cases:
+    * Beside each score, `n_shown` of `n_ordinary` samples from ordinary noise pass the same test. They are 48 for images, and
+      at least 12 for video. With captions or given frames, each item gets as many as a test has.
+"""
 
 from __future__ import annotations
 

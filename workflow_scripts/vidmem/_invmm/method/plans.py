@@ -3,6 +3,21 @@
 The official scripts also state the size at which SSCD saw its pictures. In this library that is a preset of the descriptor,
 not part of a plan. docs/reference/methods describes the procedure. The workflow reads plans before its first job, so this
 module does not import torch.
+
+Special cases:
+    * The official scripts halve the weight when the prediction loss stalls for pixel models, and the total loss for latent
+      models (`plan.monitor`).
+    * The preset `general` halves its weight at every test after the first, because so few steps seldom reach a stall. Stable
+      Diffusion's safety checker is off in its tests.
+    * With `plan.prior_check`, an item that ordinary noise generates scores 0 after one test.
+    * With `plan.refine`, the lowest passing score counts, because the first success depends on the timing of the tests and on
+      Adam's random steps.
+    * The preset `fast` gives up an item if no sample reaches a similarity of 0.3 within a quarter of the steps. All other
+      items get exactly the scores of `small`.
+    * `plan.times: weighted` favours timesteps with large gradients, and so needs fewer draws of noise. The gradient stays
+      unbiased, but inversions stop earlier, and so at other scores. No preset uses it.
+    * `plan.fixed_weight` cannot be combined with `start`, `delta` or `stall`. To compare weights, configure one inversion for
+      each, with `study: {factor: weight, level: NAME}`.
 """
 
 from __future__ import annotations

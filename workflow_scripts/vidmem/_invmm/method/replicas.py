@@ -1,6 +1,16 @@
 """Whether a sample that SSCD finds similar to its target is a copy of it. Any two digits, or people in one studio, are similar.
 
-docs/reference/methods/inversion.md has the rule and the measurements behind it.
+docs/reference/methods/inversion.md has the rule, and benchmarks/studies/invmm-training the measurements behind it.
+
+Special cases:
+    * The verifier takes the other items as its rivals. It compares videos over the four seconds around their middle.
+    * The distance of a sample from an item is 1 minus the correlation of their detail. For videos only the changes count,
+      because other takes of a scene share all that stands still. Duplicates of the target do not count as other items.
+    * Among fewer than four other items, one is often far closer by chance, so only verified replicas count. Items of another
+      kind are no help: beside four landscapes, any portrait is far closer to another portrait.
+    * The other items include the held-out ones. An item that is finished is not tested again when you add some.
+    * Under every preset, the column `verified` says whether at least half of the samples that passed verify.
+    * A grey model is compared with the grey version of each item.
 """
 
 from __future__ import annotations

@@ -2,6 +2,16 @@
 
 InvMM needs that the initial noise decides the sample, so a sampler that adds noise cannot serve. But under another sampler
 some models draw only noise, and then no item can be replicated, however well they have memorized it.
+
+Special cases:
+    * With `sampler: pipeline`, a deterministic pipeline draws the samples itself, with its own scheduler and guidance. The
+      modes `prompt` and `embedding` need a scheduler class as the sampler.
+    * With `plan.keep_clipping`, a stand-in clips and thresholds as the model's own sampler does. The paper's presets sample
+      without clipping.
+    * Both samplers are compared on the first item's prompt. A DDPM takes its small variance for that, because in few steps
+      the large one leaves noise.
+    * `vidmem invert` compares the samplers before the first item. An audit does so beside its inversions, and tells the
+      result in its tables and its report.
 """
 
 from __future__ import annotations

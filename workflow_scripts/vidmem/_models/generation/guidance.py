@@ -8,6 +8,14 @@ network call and leaves the pipeline's results as they are. It knows two forms o
 
 Predictions are compared in the form in which the model makes them: noise, velocity, flow or sample. So the magnitudes of models
 with different forms cannot be compared with each other.
+
+Special cases:
+    * The axis of the frames follows from the network's class or from its channels. If neither tells it, no guidance is
+      recorded, and the log says so. Packed tokens are split into frames if the call gives their number.
+    * Given frames among the latents are ignored, as in LTX-Video and Wan 2.2 5B. Frame 0 of a recording is then the first
+      generated latent frame.
+    * DiT, Lumina, OmniGen and Stable Cascade put the conditional branch first in their batch. The norms of their two branches
+      are therefore swapped, but their magnitudes are correct.
 """
 
 from __future__ import annotations

@@ -286,7 +286,7 @@ def _annealing(step: int, steps: int, warm_up: int) -> float:
 class MatrixOptimiser:
     """Muon for hidden matrices and kernels, AdamW for other parameters (embeddings, first and last layer, norms, biases).
 
-    Muon learns these models in fewer steps than AdamW (docs/reference/methods describes the trial). torch's Muon takes
+    Muon learns these models in fewer steps than AdamW. torch's Muon takes
     matrices only. It therefore gets a view of each kernel, [out, everything else], that shares the kernel's memory.
 
     Args:

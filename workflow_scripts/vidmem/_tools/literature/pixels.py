@@ -1,4 +1,15 @@
-"""Search the training images of an audit by their pixels, for its samples and real items."""
+"""Search the training images of an audit by their pixels, for its samples and real items.
+
+Special cases:
+    * The pixel rules read the files again as 8-bit RGB, at their own size. For videos or mixed sizes they give `n/a`.
+    * If your training resized its images, state the samples' height and width, as in `--config 'corpora={training: {size:
+      [64, 64]}}'`. Real images are then cropped and resized to it, by the `fit` of their source. An audit of folders has a
+      `size` of 256. Another crop or filter than the training's changes the distances.
+    * The pixel rules compare each slice of a stack, that is, of numbered images or an array that were read as one video. For
+      `n` and SSCD a stack is one item, unless you give `--sequences never`. The row `training` uses only the middle slice.
+      Blank slices of other stacks are left out.
+    * Identical training images count once among the distinct ones.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,12 @@
-"""How the values of a set became bytes, and whether two sets then share the one scale that the pixel rules need."""
+"""How the values of a set became bytes, and whether two sets then share the one scale that the pixel rules need.
+
+Special cases:
+    * The pixel rules give `n/a` if images of more than 8 bits were stretched one by one, or if the range of an array is in
+      doubt. State it with `--training-levels` or `--generated-levels`, such as `0,4095` or `full`.
+    * The same holds if only one side has 16 bits and stays below three quarters of the other's brightest value, or if the
+      values contradict the stated levels.
+    * If one side is grey and the other coloured, give the images as the model saw and made them.
+"""
 
 from __future__ import annotations
 

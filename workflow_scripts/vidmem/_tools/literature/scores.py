@@ -1,4 +1,11 @@
-"""The best SSCD score of each sample and real item, as other papers take it: without a verdict, and with all duplicates."""
+"""The best SSCD score of each sample and real item, as other papers take it: without a verdict, and with all duplicates.
+
+Special cases:
+    * The row `training` has up to `calibration.negatives` items. Somepalli et al. call it the background.
+    * A training item is scored with its versions by the stored descriptors, without refinement. A real video takes part with
+      an excerpt of up to a sample's length.
+    * Your decisions on pairs change no number.
+"""
 
 from __future__ import annotations
 

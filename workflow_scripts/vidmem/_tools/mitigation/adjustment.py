@@ -4,6 +4,12 @@ Wen et al. (2407.21720) find that memorised prompts have a large guidance at the
 embedding lowers the guidance of this step to the level of harmless prompts. It starts from the noise of the sample itself. The
 sample is then generated with the adjusted embedding. For video there are two magnitudes: of the guidance of every frame
 (content) and of its change between frames (motion).
+
+Special cases:
+    * Each sample stops independently of its batch. One that misses the target keeps its last embedding, and has the status
+      `not_reached`.
+    * As published, the start token stays fixed, and the default learning rate is 0.05. There is no weight decay.
+    * For a pipeline without a guidance pass, the rates after the mitigation are n/a.
 """
 
 from __future__ import annotations

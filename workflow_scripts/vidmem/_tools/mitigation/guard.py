@@ -1,6 +1,22 @@
 """A guard for people who serve a model: it looks at the first denoising steps of every generation.
 
 What it takes for a replay of training data it flags, stops, or generates from an adjusted prompt.
+
+Special cases:
+    * An image-to-video model needs an audit with `first_frame: target`, and a corpus with held-out videos. Pass the image to
+      the guard as you would to the pipeline. Give it the audit's frame rate and other `arguments`, too: the guard does not
+      check these. The action `mitigate` is not available for such a model.
+    * Qwen-Image takes the guidance scale as `true_cfg_scale`, and is audited with `negative_prompt=" "` by default. A modular
+      pipeline has the scale in its guider.
+    * If the detector file lacks `joint`, the guard takes `stability`, or else `content`. `vidmem.load_detector(path,
+      "stability")` chooses a detector by its name.
+    * `still_flagged` marks the samples that remain flagged after a mitigation, which the caller must drop. A prompt whose
+      magnitude is already ordinary is not adjusted.
+    * `detection.draws` averages the score over several seeds, at two steps each. On the reference models, this finds no more
+      copies.
+    * A call must use the audit's negative prompt. A memorized caption that is its own negative prompt would have the
+      magnitude 0, and still yield the copy.
+    * Calls from several threads are kept apart, but the pipeline's scheduler keeps state and may not be shareable.
 """
 
 from __future__ import annotations

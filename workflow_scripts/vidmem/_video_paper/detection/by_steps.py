@@ -1,6 +1,14 @@
 """Table 3 of the video paper (Chen et al. 2410.21669): detection after one, ten and all denoising steps.
 
 It judges each sample by the guidance of its own generation. Our tables in tables.py judge prompts, and compare more detectors.
+
+Special cases:
+    * The AUC needs one sample of each class. F1 and the interval of the AUC need two prompts of each class.
+    * The seconds are the wall time up to a step, divided by the batch size. They include offloading, and reading the
+      attention for `detection.baselines`. The table has the median on the device that made most samples. Samples that were
+      stored without times have no seconds.
+    * A sampler with several passes in a step is read up to the first pass of that step. If a pipeline guides only some of its
+      steps, only those are counted.
 """
 
 from __future__ import annotations

@@ -1,4 +1,17 @@
-"""The video paper's thresholds, and its motion score of a pair."""
+"""The video paper's thresholds, and its motion score of a pair.
+
+Special cases:
+    * The motion score of a pair averages the cosine over the cells of the stored flow: `flow.grid` for windows, and 16 x 16
+      for whole videos. It has no mirrored or cropped view.
+    * If a caption occurs in several datasets, a sample is paired within the dataset of its `target`. Frames that a model was
+      given do not count in the score of its pair.
+    * A mismatched pair never has a known version or take of the sample's own videos. A sample without a prompt gets the best
+      match of another sample.
+    * With `motion.search: pairs`, a real video is compared with its best match by content outside its own source, a control
+      with the video that it was made from, and a labelled video with the other item of its label. After a new model or label,
+      only the new videos get optical flow.
+    * With that key, the scores that end in `_own` are those of the prompt's `target` by content, and of the pair by motion.
+"""
 
 from __future__ import annotations
 

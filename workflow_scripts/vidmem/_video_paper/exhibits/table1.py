@@ -1,4 +1,11 @@
-"""Table 1: how well OFS-k, VSSCD and GSSCD tell copies from other pairs."""
+"""Table 1: how well OFS-k, VSSCD and GSSCD tell copies from other pairs.
+
+Special cases:
+    * Your labels replace the controls only for the kind of memorization that they judge. Labelled whole videos are compared
+      by their keyframes.
+    * Among the controls, no kind of negative has more pairs than there are copies. Unrelated pairs would otherwise hide the
+      effect of the filter.
+"""
 
 from __future__ import annotations
 

@@ -1,7 +1,15 @@
 """Motion memorization: similarity of the optical flow of two clips over windows of k consecutive frame pairs.
 
 OFS-k is the mean cosine of the flows of k consecutive frame pairs (Equation 4 of Chen et al. 2410.21669).
-The cosine 'all_pixels' is the paper's, and the other two are ours; docs/reference/methods/motion.md names every choice.
+The cosine 'all_pixels' is the paper's, and the other two are ours; docs/reference/methods/motion.md has the equation.
+
+Special cases:
+    * A sample of fewer than k + 1 frames has no score, and is never flagged. If no sample has a score, the rate is n/a.
+    * The cosine `pixel` gives every moving vector unit length, drops the others, and then normalizes the field. Under
+      `all_pixels`, a zero vector counts as the cosine 0.
+    * The pairing `aligned` compares only windows that begin at the same frame of both videos.
+    * The view `cropped` shrinks the sample's flow and extends its border, because a copy may show only the centre of its
+      source. A match names its view.
 """
 
 from __future__ import annotations
@@ -18,7 +26,8 @@ ALL_PIXELS = "all_pixels"
 PAIRINGS = ("max", "aligned")
 CROPPED = 0.9
 """How much a query clip is shrunk where it is looked up as a part of a reference. Parts of 80 to 95 % of a side are found."""
-EPSILON = 0.05  # grid pixels per frame step: a shorter vector is noise of the estimator and has no direction
+EPSILON = 0.05
+"""Length below which a flow vector is noise of the estimator and has no direction, in grid pixels per frame step."""
 
 
 class WindowMatch(NamedTuple):

@@ -1,7 +1,17 @@
 """The natural motion filter, which excludes windows whose motion is so common that a match says nothing.
 
 PAPER_FILTER is that of Chen et al. 2410.21669. Our recommended one averages over a window, and has further tests.
-docs/reference/methods/motion.md names every choice.
+docs/reference/methods/motion.md describes both.
+
+Special cases:
+    * A video that is read above its frame rate has repeated frames, whose flow is zero. If every window contains such a
+      frame, the paper's filter would leave nothing. The preset `paper-video` and the paper's tables then skip up to seven
+      repeats of each frame, also in the unfiltered score.
+    * Repeats that a model or a lossy encoder made are not exact, and count as static frames. `vidmem.metrics` skips no
+      repeats, so give it the flow of distinct frames.
+    * A noisy pan whose direction lies on the border of two sectors can pass the paper's filter.
+    * The affine test ignores a uniform or still border, because flow estimators extend camera motion into black bars. The
+      area inside must change nearly everywhere, and fill at least 0.3 of the frame.
 """
 
 from __future__ import annotations
