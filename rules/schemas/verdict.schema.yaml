@@ -982,7 +982,7 @@ $defs:
     required: [run, unit, label, step, epoch, samples, compared, copies, new_copies, memorized, new_memorized, mean_similarity,
       max_similarity, p_value, closer, chosen, weights]
     properties:
-      run: {type: string, description: Name of its training run. With `unit` it identifies one of `training_runs`.}
+      run: {type: string, description: 'Name of its training run. In a verdict, this and `unit` identify one of `training_runs`.'}
       unit:
         enum: [step, epoch]
         description: What that run counts in.
@@ -991,18 +991,20 @@ $defs:
         anyOf:
         - {type: integer}
         - {type: 'null'}
-        description: Its step. Step 0 comes before the training of this run.
+        description: Its step, as the file names state it. Step 0 comes before the training of this run.
       epoch:
         anyOf:
         - {type: integer}
         - {type: 'null'}
-        description: Its epoch.
+        description: Its epoch. A checkpoint may have only one of the two.
       samples: {type: integer, minimum: 1, description: Number of its samples.}
       compared: {type: integer, minimum: 0, description: Samples that have a score.}
       copies: {type: integer, minimum: 0, description: Samples that are verified copies.}
-      new_copies: {type: integer, minimum: 0, description: The copies of items that the base model does not copy.}
+      new_copies: {type: integer, minimum: 0, description: 'The copies that count against the training: not those that the base
+          model excuses, nor regularization images.'}
       memorized: {type: integer, minimum: 0, description: 'Memorized samples, the copies included.'}
-      new_memorized: {type: integer, minimum: 0, description: Memorized samples that count against the training.}
+      new_memorized: {type: integer, minimum: 0, description: 'Memorized samples that count against the training, by the same
+          rule.'}
       flagged: {type: integer, minimum: 0, description: 'Samples that are flagged by content, the memorized ones included.'}
       copied_motion:
         anyOf:
@@ -1023,7 +1025,7 @@ $defs:
         anyOf:
         - {type: number}
         - {type: 'null'}
-        description: Test that the samples are closer than real items; null if there are too few.
+        description: The p-value of the test that the samples are closer than real items; null if there are too few.
       closer: {type: boolean, description: Whether this test and all later ones are significant.}
       is_base_model: {type: boolean, description: 'Whether it is step 0, and shows no sign of an earlier training.'}
       ruled_out: {type: boolean, description: Whether it or an earlier checkpoint of its run copies.}
@@ -1032,7 +1034,7 @@ $defs:
         anyOf:
         - {type: string}
         - {type: 'null'}
-        description: Path of its weights.
+        description: Path of its weights, if they were found near the samples and made them.
   RunVerdict:
     type: object
     additionalProperties: false

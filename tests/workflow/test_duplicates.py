@@ -1,7 +1,6 @@
 """`vidmem duplicates` and `vidmem split` on real footage, from the command and from Python."""
 
 import json
-import re
 import zipfile
 from unittest import mock
 
@@ -14,12 +13,13 @@ from skimage import data
 import vidmem
 from forked_snakemake import command
 from long_videos import seconds, write
+from output_layouts import check_files, check_keys, undeclared
 from vidmem._audit.decide.review import contents_of
 from vidmem._base.seeding import seed_of
 from vidmem._cli.command import snakemake_call
+from vidmem._records.outputs import duplicates as layouts
 from vidmem._video.keyframes import keyframes
 from vidmem.errors import VidmemError
-from workflow_helpers import ROOT
 
 FAST = {"descriptors": "sscd-distilled-160", "progress": False, "cache": False}
 QUICK = ["--cores", "2", "--config", "descriptors={preset: sscd-distilled-160}"]
@@ -77,22 +77,15 @@ def test_the_command_groups_an_excerpt_places_an_overlap_and_splits_without_a_le
     assert split["audit"].startswith("vidmem audit --training data/training --held-out data/held-out")
 
 
-def documented_in(heading):
-    """The names in the first column of the tables in one section of the reference."""
-    page = (ROOT / "docs/reference/duplicates.md").read_text(encoding="utf-8")
-    section = page.split(f"\n## {heading}\n")[1].split("\n## ")[0]
-    first_cells = re.findall(r"^\|([^|]+)\|", section, re.M)
-    return set(re.findall(r"`([^`]+)`", "".join(first_cells)))
-
-
 def test_the_reference_has_every_file_column_and_key(folder, split):
     results = folder / "results/clips-duplicates"
-    written = {path.name for path in (*results.iterdir(), *(folder / "data").iterdir()) if path.is_file()}
-    assert written <= documented_in("Files")
-    for table in results.glob("*.csv"):
-        assert set(pd.read_csv(table).columns) == documented_in(f"`{table.name}`")
-    assert set(split["duplicates"]) == documented_in("`duplicates.json`")
-    assert {*split, "episodes"} == documented_in("`split.json`")  # only LeRobot data has episodes
+    for place, layout in ((results, layouts.FILES), (folder / "data", layouts.SPLIT_FOLDER)):
+        assert undeclared([path.name for path in place.iterdir() if path.is_file()], layout) == []
+    tables = layouts.ITEMS, layouts.PAIRS, layouts.CAPTIONS, layouts.ALL_FILES, layouts.SPLIT_ITEMS, layouts.FILE_SIDES
+    assert {path.name for path in results.glob("*.csv")} == {layout.path for layout in tables}
+    check_files(results, *tables)
+    check_keys(split["duplicates"], layouts.ANSWER)
+    check_keys(split, layouts.SPLIT_ANSWER)
 
 
 def test_shards_and_an_index_give_the_same_files(folder, split):

@@ -7,7 +7,9 @@ from PIL import Image
 
 from forked_snakemake import command
 from long_videos import seconds, write
+from output_layouts import check_files
 from slow_literature import counts_for_carlini, counts_for_f_mem, n_distinct, sorted_distances
+from vidmem._records.outputs.tools import LITERATURE
 from workflow_helpers import SMOKE
 
 FOLDERS = ["--training", "training", "--generated", "samples", "--held-out", "held-out", "--sequences", "never"]
@@ -38,6 +40,7 @@ def sets(tmp_path, weights):
 def literature(folder, *settings):
     ended = command(folder, "literature", *FOLDERS, *QUICK, *settings)
     assert ended.returncode == 0, ended.stderr[-3000:]
+    check_files(folder / "results/samples", LITERATURE)
     return pd.read_csv(folder / "results/samples/literature.csv"), " ".join(ended.stdout.split())
 
 

@@ -8,6 +8,8 @@ import pandas as pd
 import pytest
 import yaml
 
+from output_layouts import check_files
+from vidmem._records.outputs.tools import FIND, GATE
 from workflow_helpers import SMOKE, changed, smoke_config
 
 PHOTOGRAPH = Path(importlib.util.find_spec("skimage").submodule_search_locations[0], "data/astronaut.png")
@@ -23,6 +25,7 @@ def test_a_training_photograph_is_found_with_a_page(finished, run):
     assert "photographs-astronaut-50412f25 (package:skimage/data/astronaut.png): second 0.00" in told
     assert "motion: not compared" in told
     assert "real items are false positives" in told
+    check_files(finished / "results/smoke", FIND)
     table = pd.read_csv(finished / "results/smoke/find.csv")
     training = table[(table["role"] == "training") & (table["kind"] == "content")]
     assert (training["score"].iloc[0] > 0.95, training["clip_id"].iloc[0]) == (True, "photographs-astronaut-50412f25")
@@ -58,6 +61,7 @@ def test_an_audit_is_not_worse_than_itself(finished, run):
     against = other_verdict(finished, lambda verdict: verdict["answer"].update(missing=0.5))
     told = run(finished, "--cores", "2", *lenient, "--config", against, "--", "gate").text
     models = json.loads((finished / "results/smoke/verdict.json").read_text())["models"]
+    check_files(finished / "results/smoke", GATE)
     table = pd.read_csv(finished / "results/smoke/gate.csv").set_index(["model", "kind", "rule"])
     assert {key[:2] for key in table.index} == {(name, kind) for name in models for kind in ("content", "motion")}
     row, model = table.loc[("tiny-text", "content", "against")], models["tiny-text"]

@@ -7,7 +7,9 @@ import pandas as pd
 import pytest
 import yaml
 
+from output_layouts import check_files
 from vidmem._config.completion import complete_config
+from vidmem._records.outputs import findings, validation, working_tables
 from vidmem._video.regions import Box, overlap_of
 from workflow_helpers import config_in, exhibits
 
@@ -77,6 +79,8 @@ def test_regions_find_what_whole_frames_miss_and_say_where_it_is(audit):
     page = (folder / "results/parts/report.html").read_text()
     assert "<h2>Regions</h2>" in page
     assert f"appear in {best['place']} of sample" in page
+    check_files(folder / "results/parts", validation.REGIONS, findings.MEMORIZATION, findings.CLIPS)
+    check_files(folder / "results/parts", working_tables.MATCHED_REGIONS)
     rows = pd.read_csv(folder / "results/parts/tables/regions.csv")
     assert len(rows) == 14 + 2
     assert (rows.set_index("control").loc[["held-out", "leave-one-out"], "found"] == 0).all()

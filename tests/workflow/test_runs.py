@@ -13,9 +13,10 @@ import psutil
 import pytest
 
 from forked_snakemake import start_snakemake
-from vidmem._invmm.method.outcome import join_presets
+from output_layouts import check_files
+from vidmem._records.outputs import inversions
 from vidmem._workflow.estimate.dry_run import parse_job_stats
-from workflow_helpers import ROOT, SMOKE, at_once, changed, exhibits, gpu_jobs
+from workflow_helpers import SMOKE, at_once, changed, exhibits, gpu_jobs
 
 pytestmark = pytest.mark.slow
 
@@ -183,9 +184,8 @@ def test_training_clips_are_inverted(project, run):
     assert set(tables["invmm_membership"]["method"]) == {"loss", "secmi", "invmm"}
     assert tables["invmm_chance"].groupby("model").size().eq(5).all()
     assert len(list((root / "figures").glob("fig_invmm_*.png"))) == 6
-    documented = (ROOT / "docs/reference/tables.md").read_text()
-    whole = [join_presets(table) if "descriptor" in table else table for table in tables.values()]
-    assert not [name for table in whole for name in table.columns if f"`{name}`" not in documented]
+    check_files(root, inversions.SCORES, inversions.IMAGES, inversions.FACTORS)
+    check_files(root, inversions.SEPARATION, inversions.MEMBERSHIP, inversions.CHANCE)
     for key, value in (("slots", 2), ("study", {"factor": "training_steps", "level": 1})):
         jobs = run(folder, "-n", "--cores", "2", "inversion", *changed(folder, f"inversions/clips/{key}", value)).text
         assert "invert_images" not in jobs

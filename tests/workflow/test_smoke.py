@@ -11,6 +11,10 @@ import numpy as np
 import pandas as pd
 import pytest
 
+from output_layouts import check_file, check_files, files_in, undeclared
+from vidmem._records.match import CSV_COLUMNS
+from vidmem._records.outputs import findings, run_files, validation, working_tables
+from vidmem._reference.outputs import LAYOUTS
 from workflow_helpers import ROOT, SMOKE, changed, exhibits
 
 COLUMNS = {
@@ -65,11 +69,38 @@ def test_figures_are_pictures(smoke, name):
     assert (smoke[0] / f"results/smoke/figures/{name}.svg").read_text().rstrip().endswith("</svg>")
 
 
-def test_every_column_is_documented(smoke):
-    for path in (smoke[0] / "results/smoke/tables").glob("*.csv"):
-        documented = (ROOT / "docs/reference" / ("matches.md" if path.name == "matches.csv" else "tables.md")).read_text()
-        for column in pd.read_csv(path).columns:
-            assert f"`{column}`" in documented, (path.name, column)
+def test_every_table_has_the_documented_columns(smoke):
+    root = smoke[0] / "results/smoke"
+    layouts = {layout.path: layout for layout in LAYOUTS}
+    layouts["tables/table4_motion_detection.csv"] = validation.DETECTION
+    layouts["tables/label_validation.csv"] = validation.METRIC_VALIDATION
+    for path in (*root.glob("tables/*.csv"), *root.glob("paper/*.csv")):
+        if path.name == "matches.csv":
+            assert list(pd.read_csv(path).columns) == list(CSV_COLUMNS.values())
+        else:
+            check_file(path, layouts[path.relative_to(root).as_posix()])
+    check_files(root, findings.VIDEO_PAIRS, layouts["prompts/curated-<corpus>.parquet"])
+
+
+def test_the_working_files_have_the_documented_columns_and_keys(smoke):
+    check_files(
+        smoke[0] / "results/smoke",
+        working_tables.CLIP_TABLE,
+        working_tables.GUIDANCE,
+        working_tables.ADJUSTED,
+        working_tables.DETECTORS,
+        working_tables.NEIGHBOURS,
+        working_tables.VERIFIED,
+        working_tables.SCORES,
+        working_tables.CALIBRATION_SCORES,
+        working_tables.CALIBRATED_THRESHOLDS,
+        working_tables.THRESHOLDS,
+    )
+
+
+def test_every_file_is_documented(smoke):
+    folders = [layout for layout in LAYOUTS if layout.path == run_files.RESULTS.path]
+    assert undeclared(files_in(smoke[0] / "results/smoke"), *folders) == []
 
 
 def test_nothing_listed_is_lost(smoke):

@@ -7,6 +7,8 @@ import yaml
 from huggingface_hub import hf_hub_download
 from huggingface_hub.errors import LocalEntryNotFoundError, OfflineModeIsEnabled
 
+from output_layouts import check_files
+from vidmem._records.outputs.tools import COLLECTION
 from workflow_helpers import SMOKE
 
 HUB = ("--configfile", "tests/config/hub.yaml")
@@ -53,6 +55,7 @@ def test_pictures_say_nothing_of_a_model_of_videos(run, finished):
     """They have too few frames for it, so that no clip of the collection is left."""
     photographs = "collection=tests/config/smoke_photographs.csv"
     ended = run(finished, "--cores", "2", *SMOKE, "--config", photographs, "--", "collection", check=False)
+    check_files(finished / "results/smoke", COLLECTION)
     told = json.loads((finished / "results/smoke/collection.json").read_text())["models"]
     assert {name: (model["answer"], model["clips"]) for name, model in told.items()} == {
         "tiny-text": ("cannot tell", 0), "tiny-unconditional": ("cannot tell", 0)}  # fmt: skip

@@ -18,6 +18,7 @@ import image_to_video
 import vidmem
 from footage import write_video
 from modular_folders import load_modular
+from output_layouts import check_files, files_in, undeclared
 from recent_specs import save_lora
 from refusals import refused
 from sweeps import slow_except
@@ -26,6 +27,7 @@ from vidmem._invmm.call import call
 from vidmem._invmm.call.models import label_of, loaded_entry, saved_entry
 from vidmem._invmm.call.options import Options
 from vidmem._invmm.method.engine import Inverter
+from vidmem._records.outputs.inversions import INVERT_FILES, INVERT_SUMMARY, INVERT_TABLE
 from wan_sizes import save_configurations
 
 QUICK = {"steps": 2, "batch": 1, "samples": 1, "sampler_steps": 2}
@@ -130,6 +132,8 @@ def test_the_command_writes_its_files_and_goes_on_without_repeating_work(command
     record = json.loads(out)
     assert (sum(stepped), record["held_out"]["inverted"], record["settings"]["guidance_scales"]) == (1, 1, [1, 5])
     assert record == json.loads((tmp_path / "results/mine/invmm.json").read_text(encoding="utf-8"))
+    check_files(tmp_path / "results/mine", INVERT_TABLE, INVERT_SUMMARY)
+    assert undeclared(files_in(tmp_path / "results/mine"), INVERT_FILES) == []
     assert f"({record['settings']['weights']})" in page
     again = next(row for row in record["scores"] if row["item"] == "a.mp4")
     assert (again["score"], again["best_similarity"]) == (None, pytest.approx(table.loc["a.mp4", "best_similarity"], abs=1e-5))

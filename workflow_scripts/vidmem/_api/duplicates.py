@@ -40,7 +40,7 @@ from .python_objects import is_path
 
 @dataclass(frozen=True, eq=False, repr=False)
 class Duplicates:
-    """What the items of a set share. docs/reference/duplicates.md explains the columns.
+    """What the items of a set share. docs/reference/duplicate-files.md explains the columns.
 
     Attributes:
         items: a row for each file, with its `group`, whether to `keep` it, and the `reason`. A split adds its `side`.

@@ -12,15 +12,13 @@ import pandas as pd
 
 from .._base.statistics import IntervalRule
 from .._base.text import clock, on_one_line, percent, short_name, some
+from .._records.outputs.inversions import INVERT_TABLE
 from .method.outcome import PROBED, ranks
 
 if TYPE_CHECKING:
     from .method.engine import Inversion
 
-COLUMNS = [
-    "item", "start_s", "split", "status", "score", "best_similarity", "p_value", "autoencoder_similarity", "guidance", "steps",
-    "network_calls", "seconds", "caption", "reason", "verified", "inconclusive",
-]  # fmt: skip
+COLUMNS = INVERT_TABLE.names
 MEMBER, HELD_OUT, SKIPPED = "member", "heldout", "skipped"
 LISTED = 20
 """Most items that a terminal lists."""
@@ -94,7 +92,7 @@ def _row(item: InvertedItem) -> dict[str, Any]:
 def summary_of(
     table: pd.DataFrame, settings: Mapping[str, Any], notes: Sequence[str], sampler: Mapping[str, Any] | None = None
 ) -> dict[str, Any]:
-    """The keys of invmm.json but for `scores`; docs/reference/files.md explains them."""
+    """The keys of invmm.json but for `scores`; INVERT_SUMMARY in _records/outputs explains them."""
     inverted = table[table["status"] != SKIPPED]
     items, held_out = (inverted[inverted["split"] == split] for split in (MEMBER, HELD_OUT))
     area = None

@@ -11,15 +11,15 @@ class CheckpointRow(TypedDict):
     """The samples of one checkpoint."""
 
     run: str
-    """Name of its training run. With `unit` it identifies one of `training_runs`."""
+    """Name of its training run. In a verdict, this and `unit` identify one of `training_runs`."""
     unit: Unit
     """What that run counts in."""
     label: str
     """Its name in a sentence, such as `step 500`."""
     step: int | None
-    """Its step. Step 0 comes before the training of this run."""
+    """Its step, as the file names state it. Step 0 comes before the training of this run."""
     epoch: int | None
-    """Its epoch."""
+    """Its epoch. A checkpoint may have only one of the two."""
     samples: Positive
     """Number of its samples."""
     compared: Count
@@ -27,11 +27,11 @@ class CheckpointRow(TypedDict):
     copies: Count
     """Samples that are verified copies."""
     new_copies: Count
-    """The copies of items that the base model does not copy."""
+    """The copies that count against the training: not those that the base model excuses, nor regularization images."""
     memorized: Count
     """Memorized samples, the copies included."""
     new_memorized: Count
-    """Memorized samples that count against the training."""
+    """Memorized samples that count against the training, by the same rule."""
     flagged: NotRequired[Count]
     """Samples that are flagged by content, the memorized ones included."""
     copied_motion: NotRequired[int | None]
@@ -41,7 +41,7 @@ class CheckpointRow(TypedDict):
     max_similarity: float | None
     """The highest such score."""
     p_value: float | None
-    """Test that the samples are closer than real items; null if there are too few."""
+    """The p-value of the test that the samples are closer than real items; null if there are too few."""
     closer: bool
     """Whether this test and all later ones are significant."""
     is_base_model: NotRequired[bool]
@@ -51,7 +51,7 @@ class CheckpointRow(TypedDict):
     chosen: bool
     """Whether it is the last that is not ruled out. That is no recommendation."""
     weights: str | None
-    """Path of its weights."""
+    """Path of its weights, if they were found near the samples and made them."""
 
 
 def number_of(checkpoint: CheckpointRow) -> int:

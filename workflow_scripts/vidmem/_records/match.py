@@ -69,7 +69,7 @@ class Match:
     """Clip id of the training item; empty if the sample has no match."""
     reason: str = _field("", csv="reason")
     """Why there is no match, refinement or verification, or what else explains the finding: a template, a person's decision,
-    a scene that few training files have, or [a rival](methods/sources.md#samples-that-fail-only-at-their-rivals)."""
+    a scene that few training files have, or [a rival](methods/sources.md#the-margin)."""
     verified: bool | None = _field(None, csv="verified", json="verified", is_optional=True)
     """Whether the pixels show a copy. A verdict leaves it out for motion and regions, which are not verified."""
     grade: str = _field("", csv="grade")

@@ -7,12 +7,13 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from .._base.store import save_text
-from . import configuration, records
+from . import configuration, outputs, records
 from .pages import COMMAND, REPOSITORY, is_generated
 
 GENERATORS = (
     configuration.generated_files,
     records.generated_files,
+    outputs.generated_files,
 )
 """Each yields the path in the repository and the text of its files."""
 

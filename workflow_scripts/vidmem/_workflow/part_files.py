@@ -15,9 +15,10 @@ from .._datasets.layouts import LAYOUTS, is_still
 from .._listing.corpus import listed_items
 from .._listing.fraction import count_left_out, is_partial
 from .._listing.hub_datasets import located
+from .._records.outputs.tools import PART
 from .._video.reader import lengths_of
 
-COLUMNS = ("corpus", "source", "split", "name", "path", "url", "present")
+COLUMNS = tuple(PART.names)
 
 
 def save_part_files(corpora: Mapping[str, dict], folder: Path) -> None:

@@ -8,10 +8,12 @@ import subprocess
 import pytest
 import yaml
 
+from output_layouts import check_keys
 from preflight_cases import CALL, SCHEMA, SCRIPTS
 from vidmem._config.completion import complete_config
 from vidmem._config.model_locations import model_places, named_models
 from vidmem._config.schema import load_schema
+from vidmem._records.outputs.tools import PREFLIGHT
 from vidmem._workflow.preflight import model_needs
 from vidmem._workflow.preflight.needs import SECTIONS, Need
 from vidmem._workflow.preflight.page import audit_needs, lacking, preflight_record, preflight_text, verdict_line
@@ -58,6 +60,8 @@ def test_the_last_line_says_what_to_do(states, said):
     text = preflight_text("mine", needs, CALL)
     assert text.count("-> do this") == states.count("missing")
     assert preflight_record("mine", needs)["complete"] == (not lacking(needs))
+    if needs:
+        check_keys(preflight_record("mine", needs), PREFLIGHT)
 
 
 @pytest.mark.parametrize("name", CONFIGS)

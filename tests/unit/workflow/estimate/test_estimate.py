@@ -8,10 +8,12 @@ import pytest
 import yaml
 
 from estimate_cases import RATES, UNKNOWN, changed, counted_work
+from output_layouts import check_keys
 from vidmem._base.store import save_array, save_json
 from vidmem._compat.forwarding.old_estimate import cost_rows, feature_work, gpu_rules, unknown_counts
 from vidmem._compat.forwarding.old_rates import load_rates
 from vidmem._config.completion import complete_config
+from vidmem._records.outputs.tools import ESTIMATE
 from vidmem._workflow.estimate.cost import Cost, Estimate
 from vidmem._workflow.estimate.downloads import download_rows
 from vidmem._workflow.estimate.dry_run import parse_job_stats
@@ -180,6 +182,7 @@ def test_the_text_and_the_record_say_the_same(tiny, tmp_path):
     costs = cost_rows(jobs, {"plot": 3}, feature_work(tiny, work) + calls, {"cpu": RATES}, set(), {})
     estimate = Estimate("tiny", "cpu", costs, storage_rows(tiny, work), calls, download_rows(tiny, tmp_path), ["a corpus"])
     text, record = estimate_text(estimate), estimate_record(estimate)
+    check_keys(record, ESTIMATE)
     assert "all jobs" in text
     assert "74 to 140 frames" in text
     assert "a corpus" in text

@@ -13,6 +13,7 @@ from ..._base.clip_table import is_usable
 from ..._base.reasons import Code, Reason, is_mainly, joined, reason_columns, reasons_in
 from ..._datasets.items.roles import SIDE_FILES
 from ..._listing.examples.assembly import Part
+from ..._records.outputs.duplicates import ITEMS, PAIRS
 from ..decide.review import Decided
 from ..footage.shared_footage import DUPLICATE, INTRO, NEAR, OVERLAP, SCENE
 from ..verify.grades import UNRELATED
@@ -21,11 +22,9 @@ from .leaks import VERBS, find_leaks
 from .pairs import LEAKING, NOT_COMPARED, Judge, Pairs
 
 TRAINING, AGAINST = "training", "against"
-ITEM_COLUMNS = ["file", "set", "keep", "group", "reason", "leak", "seconds", "repeats", "caption", "status", "id"]
-ITEM_COLUMNS += ["example", "label", "conflict", "reason_code"]
+ITEM_COLUMNS = ITEMS.names
 SPAN = ["start_s", "end_s", "other_start_s", "other_end_s"]
-PAIR_COLUMNS = ["file", "set", "other_file", "other_set", "relation", "leak", "score", *SPAN, "reason", "id", "other_id"]
-PAIR_COLUMNS += ["reason_code"]
+PAIR_COLUMNS = PAIRS.names
 RELATIONS = DUPLICATE, OVERLAP, NEAR, INTRO, NOT_COMPARED, SCENE, UNRELATED
 """In the order of the table."""
 ON_ONE_SIDE = *LEAKING, NOT_COMPARED

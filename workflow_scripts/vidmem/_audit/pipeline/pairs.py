@@ -28,7 +28,7 @@ SAMPLES_PER_READ = 16
 
 
 def choose_pairs(queries: Queries, matches: pd.DataFrame, corpus: Corpus, settings: Settings) -> pd.DataFrame:
-    """The table of pairs of a set of samples, as docs/reference/files.md describes it.
+    """The table of pairs of a set of samples, as docs/reference/working-files.md describes it.
 
     Args:
         queries: the samples. Each gets a row, which says why if it has no pair.

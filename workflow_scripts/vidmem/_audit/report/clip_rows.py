@@ -22,18 +22,16 @@ from ..._datasets.side_rows import is_clip
 from ..._metrics.motion_comparison import verdict_filter
 from ..._metrics.motion_rule import MotionRule
 from ..._metrics.registry import KINDS, OWN, REGIONS
+from ..._records.outputs.findings import CLIPS
 from ..decide.results import Results
 from ..extract.clip_features import ClipFeatures, open_features
 from ..pipeline.decide import findings_of
 from ..search.exact_motion import why_left_out
 from .match_rows import training_file
 
-ABOUT = ["clip_id", "corpus", "source", "split", "file", "start_s", "caption", "copies", "status", "reason"]
-FOUND = [
-    "score", "threshold", "verdict", "model", "generated", "generated_file", "prompt", "training_frame", "training_s",
-    "generated_frame", "generated_s", "view",
-]  # fmt: skip
-COLUMNS = [*ABOUT, *(f"{kind}_{name}" for kind in KINDS for name in (*FOUND, "times")), "answer"]
+ABOUT = CLIPS.names_before("content_score")
+FOUND = [name.removeprefix("content_") for name in CLIPS.names_before("content_times")[len(ABOUT) :]]
+COLUMNS = CLIPS.names_before("content_verified")
 PART_ROWS = 50_000
 """Rows of the table that are in memory together."""
 

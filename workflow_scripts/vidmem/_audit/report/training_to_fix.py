@@ -9,11 +9,9 @@ from typing import Any
 import pandas as pd
 
 from ..._metrics.registry import KINDS
+from ..._records.outputs.findings import TRAINING_TO_FIX
 
-COLUMNS = [
-    "clip_id", "corpus", "file", "start_s", "caption", "action", "reason", "copies", "near_duplicates", "times", "kind",
-    "score", "model", "generated", "generated_file",
-]  # fmt: skip
+COLUMNS = TRAINING_TO_FIX.names_before("group")
 KEEP_ONE, MERGE, TRAIN_LESS, LOOK_AT_IT = "keep one copy", "merge it with them", "train less on it", "look at it"
 """The actions. Only the first two remove anything."""
 

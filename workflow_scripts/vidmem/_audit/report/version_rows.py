@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import pandas as pd
 
+from ..._records.outputs.findings import VERSIONS
 from ..decide.results import Results
 from ..pipeline.decide import findings_of
 from .match_rows import training_file
 
-COLUMNS = ["model", "training_source", "matched_id", "samples", "training_file", "training_id", "relation"]
+COLUMNS = VERSIONS.names
 VERSION, UNTESTED, OVERLAP = "version", "untested version", "overlap"
 
 

@@ -333,7 +333,7 @@ def _thumbnails(frames: np.ndarray) -> np.ndarray:
 
 
 def _about(label: str, digest: str | None, settings: Settings, inverter: Inverter, seed: int) -> dict[str, Any]:
-    """What a score depends on; docs/reference/files.md explains the keys."""
+    """What a score depends on; INVERT_SUMMARY in _records/outputs explains the keys."""
     model, plan, inversion = inverter.model, inverter.plan, settings.inversion
     return {
         "model": label,

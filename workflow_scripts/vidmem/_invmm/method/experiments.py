@@ -8,19 +8,14 @@ import numpy as np
 import pandas as pd
 
 from ..._base.statistics import IntervalRule, tpr_at_fpr
+from ..._records.outputs.inversions import DETECTION, WEIGHT
 from .groups import NEGATIVE
 from .outcome import ranks, replicated_images
 
 FALSE_POSITIVE_RATE = 0.01
 DETECTORS = ("invmm", "magnitude", "loss")
-DETECTION_COLUMNS = [
-    *("model", "group", "against", "method", "n_positive", "n_negative", "n_above_all"),
-    *("auc", "auc_low", "auc_high", "tpr", "tpr_low", "tpr_high", "fpr"),
-]
-ABLATION_COLUMNS = [
-    *("weight", "model", "group", "n_images", "n_replicated", "rate", "rate_low", "rate_high"),
-    *("score", "n_common", "common_score"),
-]
+DETECTION_COLUMNS = DETECTION.names
+ABLATION_COLUMNS = WEIGHT.names
 ALL_IMAGES = "all images"
 
 

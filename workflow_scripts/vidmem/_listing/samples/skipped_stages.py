@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
+from ..._records.outputs import findings
+
 if TYPE_CHECKING:
     import pandas as pd
 
@@ -16,7 +18,7 @@ NOT_DONE = {
     "mitigation": f"{REASON}: its prompts cannot be generated again",
 }
 """Stages that need more than clips, and why they are left out."""
-NOT_DONE_COLUMNS = ["model", "what", "status", "reason"]
+NOT_DONE_COLUMNS = findings.NOT_DONE.names
 
 
 def not_done_for_files(models: Mapping[str, Mapping]) -> pd.DataFrame:

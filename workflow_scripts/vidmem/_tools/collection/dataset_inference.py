@@ -32,7 +32,7 @@ def answer(
         left_out: why clips of the collection were not measured, and how many.
 
     Returns:
-        Keys of a model in collection.json; docs/reference/files.md explains them.
+        Keys of a model in collection.json; COLLECTION in _records/outputs explains them.
     """
     both, twice = near_duplicates(own, unseen), repeated(own)
     kept, fresh = own.chosen(~both & ~twice), unseen.chosen(~near_duplicates(unseen, own) & ~repeated(unseen))

@@ -19,6 +19,7 @@ from ..._datasets.items.places import ARRAY, PAGE, array_name, parse_part
 from ..._listing.examples.assembly import Examples
 from ..._listing.examples.set_files import loose_files
 from ..._listing.folders.episode_lists import folder_of
+from ..._records.outputs.duplicates import ALL_FILES
 from .deletable import verdicts
 
 FILES = "files.csv"
@@ -58,7 +59,7 @@ def save_kept_files(
     _save_lines(root / "keep-all.txt", needed)
     _save_lines(root / "delete.txt", deletable)
     readable_rows = [(readable(name), *cells) for name, *cells in dict.fromkeys(rows)]
-    save_csv(root / FILES, pd.DataFrame(readable_rows, columns=["file", "keep", "example", "reason"]))
+    save_csv(root / FILES, pd.DataFrame(readable_rows, columns=ALL_FILES.names))
     answer = {"n_files_to_keep": len(needed), "n_files_to_delete": len(deletable), "kept_lists": shortened}
     return answer | _save_rows(root / KEPT_ROWS, (listed[clip_id][1] for clip_id in own["id"]), dropped)
 

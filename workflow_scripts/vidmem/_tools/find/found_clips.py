@@ -21,14 +21,12 @@ from ..._base.text import on_one_line
 from ..._datasets.clip_frames import Frames
 from ..._datasets.sample_provenance import file_of
 from ..._metrics.registry import KINDS
+from ..._records.outputs.tools import FIND
 from ..._video.frames import fit_frames
 
 ROLES = {"training": "Training data of {}", "held out": "Held-out data of {}", "generated": "Samples of {}"}
 """What a searched set is -> words for it; a corpus or the label of a model stands for {}."""
-COLUMNS = [
-    "role", "where", "set", "kind", "window", "window_s", "clip_id", "file", "caption", "score", "threshold", "verdict",
-    "file_s", "clip_s", "file_frame", "clip_frame", "view", "reason",
-]  # fmt: skip
+COLUMNS = FIND.names_before("verified")
 REASONS = {
     "short": "an image, or too short for motion", "static": "no object motion", "affine": "camera motion only",
     "entropy": "uniform motion only", "no reference window": "nothing to compare",

@@ -11,10 +11,10 @@ from ..._audit.report.notes import review_notes
 from ..._audit.report.phrases import pairs_warnings, part_of, part_warning
 from ..._base.reasons import Code
 from ..._base.text import on_one_line, percent
+from ..._records.outputs.tools import GATE
 from ..._records.verdict import ModelVerdict
 
-COLUMNS = ["model", "kind", "rule", "before", "now", "n", "counted", "new", "gone", "difference", "low", "high", "p",
-           "allowed", "passes", "note", "test", "reason_code"]  # fmt: skip
+COLUMNS = GATE.names
 NOT_DEFINED = "not checked: the rate is not defined"
 TOO_FEW = "too few to decide"
 NAMED = 3

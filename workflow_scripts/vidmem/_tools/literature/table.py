@@ -21,6 +21,7 @@ from ..._datasets.sample_provenance import file_of
 from ..._listing.trainers.checkpoint_files import find_weights
 from ..._listing.trainers.sample_names import names_setting, read_sample_names
 from ..._metrics.literature import PIXEL_RULES, dataset_similarity
+from ..._records.outputs.tools import LITERATURE
 from ...errors import VidmemError
 from .images import size_words
 from .pixels import PixelSearch, Side, search_pixels
@@ -30,13 +31,7 @@ EXACT = "exact"
 SSCD_RATE = "sscd_above_half"
 RATES = [*PIXEL_RULES, SSCD_RATE]
 IMAGE_COUNTS = [*(f"{rule}_distinct" for rule in PIXEL_RULES), "n_images", "n_training_images"]
-COLUMNS = [
-    *("corpus", "model", "set", "run", "step", "epoch", "n", "n_not_compared"),
-    *(rate + ending for rate in RATES for ending in ("", "_count", "_low", "_high")),
-    *("sscd_p95", "n_training", "n_training_unread", "pixels", "n_resized", "preset", "search", "version", "reason"),
-    *IMAGE_COUNTS,
-    *("range", "training_range", "not_read"),
-]
+COLUMNS = LITERATURE.names_before("reason_code")
 OPTIONAL_INTEGERS = ["step", "epoch", "n_resized", *(f"{rate}_count" for rate in RATES), *IMAGE_COUNTS]
 
 

@@ -14,18 +14,13 @@ from ..._audit.search.scores import VerdictRule, prompt_verdicts
 from ..._base.clip_table import usable
 from ..._base.statistics import IntervalRule, mcnemar, share_columns
 from ..._metrics.registry import GSSCD, OFS, OWN
+from ..._records.outputs.findings import MITIGATION
 from ..._video_paper.detection.detectors import load_detector, recorded_quantities
 from ..._video_paper.method.content import gsscd
 from ...errors import VidmemError
 
 SIDES = ("before", "after")
-COLUMNS = [
-    "name", "model", "objective", "target", "n_prompts", "n_samples", "n_ok", "n_reached", "steps",
-    *(f"{kind}_magnitude_{side}" for kind in ("content", "motion") for side in SIDES),
-    *(f"{kind}_{end}_{side}" for kind in ("content", "motion") for side in SIDES for end in ("share", "low", "high")),
-    *(f"own_gsscd_{side}" for side in SIDES), "n_own_ofs", *(f"own_ofs_{side}" for side in SIDES),
-    "prompt_similarity", "clip_similarity", "content_p", "motion_p",
-]  # fmt: skip
+COLUMNS = MITIGATION.names
 
 
 def most_copied(prompts: pd.DataFrame, count: int, splits: Sequence[str]) -> pd.DataFrame:

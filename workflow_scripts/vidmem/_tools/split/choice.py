@@ -1,4 +1,16 @@
-"""Which items are held out: a seeded choice that keeps shared footage on one side, and moves no earlier item."""
+"""Which items are held out: a seeded choice that keeps shared footage on one side, and moves no earlier item.
+
+Special cases:
+    * A class keeps at least one training example where that is possible. `--seed` changes the choice.
+    * If every training source or scene is larger than the wanted fraction, the smallest is held out.
+    * Regularization images all stay in training. They are known by a folder such as `reg/`, `regularization/` or
+      `class_images/`, or by `is_reg` in a trainer's settings.
+    * A trainer's samples are left out. They lie in `sample/` or `samples/`, and that folder is beside weights or concept
+      folders, is below `output/`, or has a trainer's file names.
+    * All rows of a list that name the same file are on one side.
+    * In a repeated split, a longer version of an earlier file is put on the same side, and the summary names both. An earlier
+      file that has become unusable is left out, and returns to its side when it is mended.
+"""
 
 from __future__ import annotations
 
@@ -17,6 +29,7 @@ from ..._base.reasons import Code, Reason, is_mainly, reason_columns
 from ..._base.seeding import seed_of
 from ..._base.text import on_one_line, percent, short_name, some
 from ..._listing.examples.trainer_folders import SAMPLE
+from ..._records.outputs.duplicates import SPLIT_ITEMS
 from ...errors import USABLE
 from ..duplicates.answer import examples
 from .holding_out import Labels, held_out_groups, smallest_group
@@ -27,7 +40,7 @@ SIDES = TRAINING, HELD_OUT
 BRIDGE = Reason(Code.BRIDGE, "it shares footage or a scene with both sides")
 EARLIER = Reason(Code.PLACED_EARLIER, "placed earlier")
 REPEAT = Reason(Code.REPEATED_ROW, "it repeats a row of its list, and follows that row")
-COLUMNS = ["file", "side", "reason", "leak", "group", "status", "training_source", "example", "label", "set_aside"]
+COLUMNS = SPLIT_ITEMS.names
 """The columns of split.csv. A split_table also has `id` and `reason_code`."""
 LEVEL = 0.95
 """Confidence of the one-sided exact bound on a rate, where no held-out item is flagged."""

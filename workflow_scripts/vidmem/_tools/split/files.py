@@ -21,6 +21,7 @@ from ..._listing.corpus import first_of
 from ..._listing.examples.assembly import Examples, examples_of
 from ..._listing.folders.episode_lists import remove_episode_lists, save_episode_lists
 from ..._listing.source_names import AUTO, SCENES, File, named_sources, setting_of
+from ..._records.outputs.duplicates import FILE_SIDES
 from ...errors import VidmemError
 from ..duplicates.answer import answer_of
 from ..duplicates.files import corpus_name, listed_items, load_duplicates, training_datasets, whole_summary
@@ -195,7 +196,7 @@ def _file_table(examples: Examples, sides: Sides) -> pd.DataFrame:
     for name, destination in sorted(sides.destinations.items()):
         side = BOTH_SIDES if len(destination.sides) > 1 else min(destination.sides, default=LEFT_OUT)
         rows.append((readable(name), side, examples.example_of(name), destination.reason))
-    return pd.DataFrame(rows, columns=["file", "side", "example", "reason"])
+    return pd.DataFrame(rows, columns=FILE_SIDES.names)
 
 
 def _holds_in(folder: Path, setting: str) -> bool:

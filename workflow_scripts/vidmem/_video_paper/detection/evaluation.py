@@ -3,6 +3,22 @@
 All detectors are judged on the same prompts, by one rule. There are two truths about whether a prompt is memorised, and they
 are never mixed. 'planted': how often training saw the clip of the caption. 'metric': whether the generated clip matches the
 training data.
+
+Special cases:
+    * Our Tables 3 and 4 average the scores of a prompt over steps and generations. Each guidance pass counts as a step.
+    * The sentences of `detection.negatives` get only two denoising steps. So for later steps and several generations,
+      held-out captions are the only negatives.
+    * Captions with fewer duplicates than `detection.planted`, and those of still images, have rows of their own. A prompt
+      without an item in the corpus belongs to no `planted` class. Table 4 has no `planted` rows.
+    * The true-positive rate is that of the last point of the ROC curve within 1 % false positives. Its interval ignores the
+      threshold's uncertainty.
+    * The detector `combined` is fitted on the logarithms of the magnitudes. All prompts of one target lie in the same fold.
+    * The interval of `gain` resamples prompts without fitting the detector again. A useless combination gains slightly less
+      than 0, because scores from different folds are ranked together.
+    * For a model that starts from a frame, all held-out videos among the prompts are negatives, and up to
+      `detection.negatives.count` further ones are drawn. The sentences of `detection.negatives.file` only stand in for
+      missing captions. A model without prompts, such as Stable Video Diffusion, needs no captions, and its guidance is that
+      of the image.
 """
 
 from __future__ import annotations
@@ -19,6 +35,7 @@ from ..._base.statistics import Interval, IntervalRule, negatives_needed, tpr_at
 from ..._config.audit import BY_CLASS
 from ..._listing.samples.skipped_stages import NOT_DONE
 from ..._models.generation.detector_records import DETECTORS, DetectorRecord
+from ..._records.outputs.validation import DETECTION
 from .standard_scores import fit_scales, standard_scores
 
 RATE = 0.01
@@ -26,11 +43,7 @@ NO_GUIDANCE = (
     "no guidance pass was seen: distilled, guidance off or not from the first step, or an unknown layout (see the log)"
 )
 STEPS = {"1": 1, "first 10": 10, "all": None}
-COLUMNS = [
-    "model", "detector", "steps", "generations", "truth", "data", "copies", "n_positive", "n_negative", "auc", "auc_low",
-    "auc_high", "f1", "tpr_at_1_fpr", "tpr_low", "tpr_high", "overhead_percent", "gain", "gain_low", "gain_high", "status",
-    "reason",
-]  # fmt: skip
+COLUMNS = DETECTION.names
 
 
 @dataclass(frozen=True)

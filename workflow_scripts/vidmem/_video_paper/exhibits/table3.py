@@ -10,16 +10,14 @@ from ..._audit.report.exhibits.table_files import Exhibit, number
 from ..._audit.report.exhibits.table_words import below_chance_note
 from ..._audit.search.pairing import MATCHED
 from ..._base.store import stacked
+from ..._records.outputs.video_paper import TABLE_3 as LAYOUT
 from ..detection.by_steps import detection_by_steps
 from .protocol import SCORES, THRESHOLDS, methods_note
 from .published import ALL_STEPS, SOURCE, TABLE_3, paper_model
 
 MEASURES = {"auc": "AUC", "f1": "F1", "seconds": "time (s)"}
 PUBLISHED = [f"published_{name}" for name in MEASURES]
-COLUMNS = [
-    *("model", "label", "kind", "steps", "all_steps", "n_positive", "n_negative", "auc", "auc_low", "auc_high", "f1"),
-    *("seconds", "device", "reason", "method", *PUBLISHED),
-]
+COLUMNS = LAYOUT.names
 
 
 def detection_rows(run: Run, pairs: pd.DataFrame) -> pd.DataFrame:

@@ -17,6 +17,7 @@ from ...._base.statistics import IntervalRule, negatives_needed, threshold_at
 from ...._config.coverage import has_only_pairs
 from ...._metrics.motion_comparison import variants_of
 from ...._metrics.registry import KINDS, metric_labels, metric_names, metric_of
+from ...._records.outputs.validation import CALIBRATION
 from ...calibrate.calibration import FLOOR, NEGATIVES, NORMALISATIONS
 from ...calibrate.control_plan import expected_answers
 from ...calibrate.threshold_choice import negatives_of
@@ -24,11 +25,7 @@ from ...calibrate.validation import FILTERS, unrelated_control
 from .figures import HELDOUT, MEMBER, STYLE, empty_figure, legend_above, plain_text, say_nothing, with_scores
 from .run import Run
 
-COLUMNS = [
-    "corpus", "metric", "preset", "normalisation", "negatives", "chosen_on", "rate", "needs", "threshold", "n_negative",
-    "n_undefined", "n_fired", "fpr", "fpr_low", "fpr_high", "fpr_statement", "n_positive", "recall", "recall_low",
-    "recall_high", "auc", "auc_low", "auc_high",
-]  # fmt: skip
+COLUMNS = CALIBRATION.names
 
 
 CONFIGURED = "configuration"

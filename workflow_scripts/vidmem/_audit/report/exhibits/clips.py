@@ -14,11 +14,12 @@ from ...._base.logs import LOGGER
 from ...._base.store import save_csv
 from ...._base.text import short_name
 from ...._config.audit import PLAYED
+from ...._records.outputs.findings import VIDEO_PAIRS
 from .best_matches import Pair, best_of_models, playing_frames
 from .playable_clips import save_mp4
 from .run import Run
 
-COLUMNS = ("clip", "file", "generated", "training", "score")
+COLUMNS = tuple(VIDEO_PAIRS.names)
 SHOWN = "training item left, generated sample right"
 UNSAFE = str.maketrans("<>{}", "‹›()")
 """Snakemake takes braces in a label for wildcards, and writes labels into a script of the report as they are."""

@@ -21,13 +21,14 @@ from ...._base.table_parts import StoredParts
 from ...._config.coverage import has_only_pairs
 from ...._metrics.motion_comparison import verdict_filter
 from ...._metrics.motion_rule import MotionRule
+from ...._records.outputs.findings import CORPUS_STATUS
 from ...._video_paper.method.natural_motion import NaturalMotionFilter, natural_windows
 from ...extract.clip_features import motion_features, open_features
 from ..corpus_counts import MAX_LISTED_ITEMS
 from .run import Run
 
-STATUS_KEYS = ["set", "source", "split", "status", "reason"]
-STATUS_COLUMNS = [*STATUS_KEYS, "clips", "frames", "copies", "mean_information"]
+STATUS_KEYS = CORPUS_STATUS.names_before("clips")
+STATUS_COLUMNS = CORPUS_STATUS.names
 MAX_REASONS = 50
 """Reasons of one status that a corpus beyond MAX_LISTED_ITEMS names. Each file may have its own, with its length or name."""
 SAMPLED_VIDEOS = 1000

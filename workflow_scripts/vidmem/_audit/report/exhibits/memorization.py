@@ -15,6 +15,7 @@ import pandas as pd
 from ...._base.text import as_stated, some
 from ...._config.coverage import has_only_pairs
 from ...._metrics.registry import KINDS, metric_of
+from ...._records.outputs.findings import COPIES as COPIES_TABLE
 from ...decide.table import scored_rows
 from ...pipeline.decide import FINDINGS, findings_of
 from ...pipeline.duplicate_groups import groups_of
@@ -33,7 +34,7 @@ from .score_distributions import scores_figure
 from .table_files import NOTHING, ROWS, Exhibit, counted, cut_exhibit, level_words, number, percent, without_gaps
 from .table_words import duplication
 
-COPIES = ["model", "data", "copies", "n", "content_share", "low", "high", "mean_own_gsscd"]
+COPIES = COPIES_TABLE.names
 
 
 def make(run: Run) -> None:

@@ -11,6 +11,7 @@ import pandas as pd
 from ...._base.statistics import IntervalRule
 from ...._metrics.registry import GSSCD, REGIONS, metric_of
 from ...._records.match import Match
+from ...._records.outputs import validation
 from ...._video.regions import Box, box_of, cut_region, overlap_of
 from ...calibrate.calibration import NEGATIVES
 from ...calibrate.region_controls import REGION_CONTROLS
@@ -20,10 +21,7 @@ from .best_matches import best_pairs, run_row
 from .figures import HELDOUT, STYLE, empty_figure, first_line, pair_words, picture_grid
 from .run import Run
 
-COLUMNS = [
-    "corpus", "control", "n", "whole_threshold", "whole_found", "whole_low", "whole_high", "threshold", "found", "low", "high",
-    "overlap_of_grid", "overlap", "inliers",
-]  # fmt: skip
+COLUMNS = validation.REGIONS.names
 
 
 MOST = 8

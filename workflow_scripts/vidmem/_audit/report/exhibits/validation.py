@@ -12,6 +12,7 @@ import pandas as pd
 from ...._base.statistics import IntervalRule, precision_recall
 from ...._metrics.motion_comparison import variants_of
 from ...._metrics.registry import METRICS, UNFILTERED, metric_names
+from ...._records.outputs.validation import FILTER_ABLATION, METRIC_VALIDATION
 from ...calibrate.control_plan import STAGED, expected_answers
 from ...calibrate.region_controls import REGION_CONTROLS
 from ...calibrate.validation import FILTERS, unrelated_control
@@ -22,10 +23,7 @@ from .table_files import NOTHING, ROWS, Exhibit, counted, cut_exhibit, level_wor
 from .table_layouts import side_by_side
 from .table_words import term
 
-VALIDATION_COLUMNS = [
-    "metric", "variant", "filter", "control", "expected", "n_positive", "n_negative", "auc", "auc_low", "auc_high",
-    "threshold", "precision", "recall", "false_positive_rate", "corpus",
-]  # fmt: skip
+VALIDATION_COLUMNS = METRIC_VALIDATION.names
 _COMPARED = ("value", "control", "first", "second", "cluster")
 Pairs: TypeAlias = pd.DataFrame | Mapping[str, np.ndarray]
 """Scored pairs, with those columns."""
@@ -149,8 +147,7 @@ def filter_table(pairs: pd.DataFrame, metric: str, threshold: float, variant: st
             share = interval.share(int(after.sum()), len(after))
             fired, removed = int(before.sum()), 1 - int((after & before).sum()) / before.sum() if before.any() else np.nan
             rows.append((corpus, metric, variant, stage, "unrelated, any of the corpus", len(after), *share, fired, removed))
-    columns = ["corpus", "metric", "variant", "filter", "pairs", "n", "fires", "low", "high", "n_fired_unfiltered", "removed"]
-    return pd.DataFrame(rows, columns=columns)
+    return pd.DataFrame(rows, columns=FILTER_ABLATION.names)
 
 
 def _clips_that_fire(fires: pd.Series) -> pd.Series:

@@ -1,0 +1,174 @@
+"""The files of an audit: its results, and its working files by the stage that writes them."""
+
+from __future__ import annotations
+
+from .layout import Layout
+
+_RUN = "results/<run>/"
+
+RESULTS = Layout(
+    _RUN,
+    "A file is there only if the audit, or the command that is named, makes it.",
+    {
+        "report.html, report/": "The report. It is self-contained, and shows as many pairs as keep it under 10 MB. With "
+        "`report.videos: beside`, their videos lie in the folder.",
+        "statement.md": "A summary on one page, for a model card or a regulator.",
+        "verdict.json": "[All answers with their numbers](files.md#verdictjson).",
+        "content.txt, content.json, content.csv": "The answer on content as text and as JSON, and the content rows of "
+        "[`matches.csv`](matches.md). `vidmem content` and audits of whole videos write them as soon as they are known.",
+        "tables/": "[All tables](tables.md).",
+        "figures/": "[All figures](#figures).",
+        "paper/": "The tables and figures of [the video paper](columns.md#the-video-papers-tables) and of "
+        "[InvMM](columns.md#inversions).",
+        "clips/, clips/<model>.csv": "Videos of pairs, and [their index](columns.md#clipsmodelcsv).",
+        "prompts/curated-<corpus>.parquet, prompts/curated-<corpus>.md": "The [curated prompts](columns.md#curated-prompts), "
+        "and their dataset card.",
+        "audit.yaml, .written.yaml": "For an audit of folders: the configuration that the command made from your options. The "
+        "second file is the same without your edits.",
+        "inputs.json": "The hashes of the weights, and the shards that were read again. It decides what reruns, so copy it "
+        "with the results.",
+        "outdated-<name>, tables/outdated-<name>": "Results that [a later run contradicts](faults.md). `load_results` refuses "
+        "the folder until a whole audit replaces them.",
+        "gate.csv, gate.txt": "[The result of `vidmem gate`](columns.md#gatecsv).",
+        "find.csv, find.txt, find/<SHA-256 prefix>.html": "[The result of `vidmem find`](columns.md#findcsv).",
+        "literature.csv, literature.md, literature.tex": "[The result of `vidmem literature`](columns.md#literaturecsv).",
+        "collection.json, collection.txt, collection.html": "[The result of dataset inference](#collectionjson).",
+        "hidden.csv, hidden.txt": "[Whether a mitigation has removed memorization, or has hidden "
+        "it](../how-to/guard.md#gone-or-hidden).",
+        "trial.txt, trial.json": "The status, the seconds and the peak memory of one sample of each model.",
+        "part.csv, part.txt": "[The files that an audit of a part of a dataset needs](columns.md#partcsv).",
+        "estimate.json": "[The expected cost](#estimatejson).",
+        "preflight.txt, preflight.json": "[What the audit needs, and what is missing](#preflightjson).",
+    },
+    title="Results",
+)
+STATE = Layout(
+    _RUN,
+    "",
+    {
+        "sharding.json": "The approximate size, the shards and the slices of each corpus. It also has the number format, "
+        "tiling and batch of generated samples, and with `gpus: all` the number of GPUs.",
+        "logs/, benchmarks/": "The log of each job, and its time and memory.",
+        "logs/<rule>/<job>.scans/": "How far the scans of an unfinished job have come.",
+        "extracted/, lists/": "Caches for resuming and for long lists. They may be deleted between runs.",
+        "collection/<model>-<digits>.parquet": "What dataset inference has measured for each clip. It may be deleted.",
+        "follow/, followed.json": "Working files of `--follow`, and the list of its outputs, which the workflow makes again.",
+        "data/protocol.json": "For the video paper's configurations: whether an earlier release began the run. Such a run "
+        "keeps its prompts, models and searches.",
+        "corpora/<corpus>.<source>.json": "The pinned revision of a repository, and all required files with their listed "
+        "sizes.",
+        "models/<model>.json": "The path, the revision and the SHA-256 of every file of a model.",
+        "converted/<layout>-<digest>/": "An [official checkpoint in the format of diffusers](converted-models.md). Models with "
+        "equal `checkpoint` keys share it.",
+        "converted/<layout>-<digest>/conversion.json": "The checkpoint's `layout`, `variant`, `file` and `sha256`. The keys "
+        "`base` and `files` have the SHA-256 of every file that was taken from the base model, and that was written.",
+    },
+    title="The run and its inputs",
+)
+FEATURES = Layout(
+    _RUN,
+    "The Parquet table beside an array describes its rows. Each row has a `clip_id`, and in `computed_by` the preset or "
+    "estimator with the hash of its weights. There, `dis` means OpenCV 5, and `dis opencv 4` means OpenCV 4.",
+    {
+        "data/<set>/<shard>.clips.parquet": "The [clip table](#clip-table).",
+        "data/<set>/<shard>.frames.npy": "The RGB frames of all clips, uint8 [M, H, W, 3]. It is absent with `keep_frames: "
+        "false`. Small images of one size are stored at that size, and are enlarged bilinearly when they are read.",
+        "data/<set>/<shard>.descriptors.npy, data/<set>/<shard>.descriptors.parquet": "The SSCD descriptor of each `frame`, "
+        "float16 [M, 512], of unit norm. For whole videos, these are the keyframes.",
+        "data/<set>/<shard>.flows.npy, data/<set>/<shard>.flows.parquet": "The optical flow of each frame `pair`, float16 [P, "
+        "2, 64, 64], in grid pixels per step. Whole videos have 16 x 16 cells, in pixels of `flow.grid`. The table has what "
+        "the motion filter tests: `magnitude`, `area`, `energy`, `residual` and `entropy`.",
+        "data/<set>/<shard>.pooled.npy": "The flow for `wofs_k`, with damped magnitudes and pooled to 16 x 16, float16 [P, "
+        "512]. Whole videos have none.",
+        "data/<set>/<shard>.measured.<suffix>": "The pooled flow and the row table for an audit of [format 1](formats.md), "
+        "whose flows lack them.",
+        "data/<set>/<shard>.regions.npy, data/<set>/<shard>.regions.parquet": "With `regions.use`: descriptors of regions, "
+        "float16 [R, 512], of unit norm. The `box` has left, top, width and height as fractions, and is empty for a whole "
+        "frame.",
+        "data/<set>/shards-{clips,content,motion,frames,regions}.json": "The relative path, the size and the time in ns of "
+        "every shard, so that a copied run reads its own files.",
+        "data/corpus-<corpus>/paired-<shard>.<suffix>": "With `motion.search: pairs`: clip tables and flow of the videos that "
+        "need it.",
+    },
+    title="Frames and features",
+)
+GENERATION = Layout(
+    _RUN,
+    "",
+    {
+        "prompts/<model>.parquet, prompts/<model>.negatives.parquet": "The prompts of a model, and its non-memorized prompts, "
+        "whose split is `negative`. The columns are `prompt_id`, `prompt`, `target`, `split`, `copies`, `status` and `reason`.",
+        "prompts/signals-<corpus>.parquet": "The same columns for each caption, and for each clip without one. It adds "
+        "`availability`, `caption`, `cluster`, `cluster_reason`, and each [model-free signal](columns.md#curated-prompts) "
+        "with its rank. `most_near_duplicates` serves `rank: duplicates`.",
+        "curation/<corpus>/": "The blocks and tiles in which the captions of a large corpus are compared.",
+        "data/generated-<model>/<shard>.guidance.parquet": "The [guidance](#guidance) at every denoising step.",
+        "data/generated-<model>/<shard>.probe.parquet": "The same at the first steps of every prompt. The ids of non-memorized "
+        "prompts begin with `n-`.",
+        "benchmarks/generate_clips/<model>.<shard>.steps.parquet": "The measured time up to each step, in `clip_id`, `step`, "
+        "`seconds` and `device`. No job reruns if it is missing.",
+        "data/mitigated-<name>/<shard>.adjusted.parquet": "The [samples with an adjusted prompt](#adjusted-samples).",
+        "detection/<model>.json": "The [detectors](#detectors) for the guard.",
+        "detection/<model>.one_step.parquet": "The one-step score of each prompt, in `prompt_id`, `prompt`, `target` and "
+        "`value`.",
+        "detection/tables/<name>.parquet": "The tables of detection before they are rendered, and what is not defined.",
+        "inversion/<name>/<shard>.parquet": "The scores of an inversion.",
+        "inversion/<name>/<shard>.safetensors": "Its arrays, below `<image>/<seed>/`. `mean` and `log_variance` are the "
+        "optimized noise, and `words` or `encoder_hidden_states` the optimized prompt. `trace` has the similarity of the "
+        "first noise draw at every check. `replays` has uint8 samples from that noise and from the prior.",
+        "inversion/<name>/{membership,chance}.parquet": "The measurements behind `invmm_membership.csv` and "
+        "`invmm_chance.csv`. The first has the `group`, the `loss` and the `magnitude` of each image.",
+    },
+    title="Prompts, generation and inversion",
+)
+SEARCH = Layout(
+    _RUN,
+    "The matches of a set are split into `sample_shards` parts. For a corpus, part p has the held-out clips of the shards p, "
+    "p + parts, and so on.",
+    {
+        "index/<corpus>/{content,motion,regions}.faiss": "The FAISS index of frames, of windows of flow, or with "
+        "`regions.use: both` of regions. The id of a vector is its shard times 2^40, plus its row there. A window has the row "
+        "of its first frame pair.",
+        "index/<corpus>/{content,motion,regions}.lists": "Its inverted lists, which must lie beside it. The file may be empty.",
+        "index/<corpus>/{content,motion,regions}.json": "Its factory string, its parameters, its count, and whether it is "
+        "exact.",
+        "index/<corpus>/{content,motion,regions}.certificate.json": "Its measured recalls `at_1` and `at_threshold`, each with "
+        "`n`, `found`, `share`, `low` and `high`. `threshold` is that of the verdict, and `least` is the required recall. "
+        "`sampled` of the `known` queries were tested.",
+        "background/<corpus>.parquet": "The motion that is common in the corpus, by `fold`, `component` (0 is horizontal, 1 "
+        "vertical) and spatial frequency (`row`, `column`). `energy` is the sum over the fold's `fields`, in multiples of "
+        "2^-40. `set`, `computed_by` and `damping` say what was measured, and how.",
+        "matches/<set>/<part>.{content,motion,regions}.parquet": "The [nearest neighbours](#nearest-neighbours).",
+        "slices/<set>/, matches/controls-<corpus>/<part>.calibration.parquet": "In a large corpus: the queries and candidates "
+        "by motion, and the matches of the controls.",
+        "segments/<set>/<part>.parquet": "For whole videos: all segments that match by content, in frames.",
+        "verified/<set>/<part>.parquet": "The [verified pairs](#verified-pairs) of samples and of real items.",
+        "regions/<set>/<part>.parquet": "With `regions.use`: the [best region](#matched-regions) of each clip.",
+        "pairs/<set>.parquet": "The pairs of a set of samples, or of the real videos of the baseline. Samples have the "
+        "columns of [`paper/pairs.csv`](columns.md#paperpairscsv) on content. `preset` and `frames` say what was compared, "
+        "and `given_flows` counts the flow fields that were the model's input.",
+    },
+    title="Search and verification",
+)
+DECISION = Layout(
+    _RUN,
+    "",
+    {
+        "data/corpus-<corpus>/sources.parquet": "The [training sources](methods/sources.md), in `clip_id`, `is_training`, "
+        "`training_source`, `found_by`, `neighbours` and `is_regularization`. The versions around the baseline add "
+        "`stated_source`, `version_of`, `is_untested` and `overlaps`.",
+        "data/corpus-<corpus>/negatives.json": "With `regions.use`: the leave-one-out negatives of the calibration.",
+        "data/corpus-<corpus>/excerpts.parquet": "For whole videos: the excerpts that serve as negatives, in `clip_id`, "
+        "`kind`, `group`, the `first` frame, `count` and `seconds`.",
+        "negatives/<corpus>/<part>.parquet, negatives-motion/<corpus>/<part>.parquet": "Their matches by content and by "
+        "motion. `is_fixed` marks the excerpts that set the threshold of `cofs`.",
+        "scores/<set>.parquet": "The [scores of each clip](#scores-of-clips).",
+        "scores/validation-<corpus>.parquet": "The scores of pairs with a known answer.",
+        "scores/calibration-<corpus>.parquet": "The [scores of negatives and controls](#scores-of-the-calibration).",
+        "scores/thresholds-<corpus>.json": "The [calibrated thresholds](#calibrated-thresholds).",
+        "thresholds.json": "The [thresholds that every stage uses](#thresholds-in-use).",
+        "findings.parquet": "The [table of findings](methods/answer.md), from which all outputs come. Its columns may change, "
+        "so programs should read `tables/matches.csv`.",
+    },
+    title="Scores and thresholds",
+)
