@@ -1,4 +1,9 @@
-"""The folder at which the relative paths of a user's list begin. Standard library only."""
+"""The folder at which the relative paths of a user's list begin. Standard library only.
+
+Special cases:
+    * If none of the first 1,000 files of a list lies relative to the list, vidmem takes the folder that has most of them. It
+      tries `videos/`, `images/` and `train/` beside the list, the folders above it, and the working folder.
+"""
 
 from __future__ import annotations
 

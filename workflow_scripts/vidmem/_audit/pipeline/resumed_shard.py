@@ -10,6 +10,8 @@ Special cases:
     * A smaller fraction discards the features of the videos that it leaves out. `--forcerun` extracts a finished shard again.
     * Later steps still decode the few videos that they compare closely, such as matches, controls and the baseline.
     * A corpus that stores its frames, by `coverage: windows` with `keep_frames: true`, is read again, shard by shard.
+    * With `coverage: whole`, a file in a folder is also checked if its status change time (ctime) is later than its extraction.
+      The check reads up to 4 MiB of its bytes, or 16 frames of a folder or an array.
 """
 
 from __future__ import annotations

@@ -2,6 +2,24 @@
 
 No cell is shifted, swallowed or lost. What is clear is read, however it is written; all that is not is told in one message.
 Pickles are refused, because reading a pickle runs its code. Standard library only, except for Parquet and workbooks.
+
+Special cases:
+    * JSON Lines end in `.jsonl` or `.ndjson`. The cells of a text table may be separated by commas, semicolons, tabs or `|`.
+    * A byte-order mark may name another encoding than UTF-8. Columns that are not used may have yet another one, such as
+      Windows-1252.
+    * The header is the first of 20 lines that has the columns. Case, spaces and `_` in their names are ignored.
+    * If a list lacks the usual names of the file and the text, those of trainers and papers work, such as `video_path`,
+      `media_path`, `cap`, `sentence` or `prompt_en`.
+    * Empty rows and a final row of totals are skipped. A cell with `NA`, `NaN`, `null` or `None` counts as empty.
+    * A whole number may be written as `64.0`, a fraction as `0,5`, and a path with backslashes.
+    * If a clip has several captions, the first is used, and the clip's reason gives their number. Published lists keep their
+      captions verbatim, including surrounding spaces.
+    * An apostrophe before a leading `=` is the escape of a spreadsheet. vidmem's own CSV tables put it before `=`, `+`, `-`
+      and `@`.
+    * In a workbook, one visible sheet must have the columns. A formula is read by its saved value.
+    * A list is refused if a cell or a line has over 16 million characters, or if it is a JSON array of over 128 MiB. JSON
+      Lines may be larger.
+    * A caption in a file of its own is ignored if that file is larger than 1 MiB.
 """
 
 from __future__ import annotations
