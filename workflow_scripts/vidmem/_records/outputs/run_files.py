@@ -31,7 +31,8 @@ RESULTS = Layout(
         "the folder until a whole audit replaces them.",
         "gate.csv, gate.txt": "[The result of `vidmem gate`](columns.md#gatecsv).",
         "find.csv, find.txt, find/<SHA-256 prefix>.html": "[The result of `vidmem find`](columns.md#findcsv).",
-        "literature.csv, literature.md, literature.tex": "[The result of `vidmem literature`](columns.md#literaturecsv).",
+        "literature.csv, literature.txt, literature.md, literature.tex": "[The result of `vidmem "
+        "literature`](columns.md#literaturecsv).",
         "collection.json, collection.txt, collection.html": "[The result of dataset inference](#collectionjson).",
         "hidden.csv, hidden.txt": "[Whether a mitigation has removed memorization, or has hidden "
         "it](../how-to/guard.md#gone-or-hidden).",
@@ -102,7 +103,8 @@ GENERATION = Layout(
         "`availability`, `caption`, `cluster`, `cluster_reason`, and each [model-free signal](columns.md#curated-prompts) "
         "with its rank. `most_near_duplicates` serves `rank: duplicates`.",
         "curation/<corpus>/": "The blocks and tiles in which the captions of a large corpus are compared.",
-        "data/generated-<model>/<shard>.guidance.parquet": "The [guidance](#guidance) at every denoising step.",
+        "data/generated-<model>/<shard>.guidance.parquet, data/mitigated-<name>/<shard>.guidance.parquet": "The "
+        "[guidance](#guidance) at every denoising step.",
         "data/generated-<model>/<shard>.probe.parquet": "The same at the first steps of every prompt. The ids of non-memorized "
         "prompts begin with `n-`.",
         "benchmarks/generate_clips/<model>.<shard>.steps.parquet": "The measured time up to each step, in `clip_id`, `step`, "

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from .layout import Layout
-from .shared import CORPUS, MODEL, REASON_CODE
+from .shared import CORPUS, MODEL
 
 GATE = Layout(
     "gate.csv",
@@ -75,7 +75,6 @@ LITERATURE = Layout(
         "range, training_range": "The values that were read as black and white.",
         "not_read": "Files that may hold images and were not read, and sheets that were not split. Side files, such as labels "
         "and weights, count nowhere.",
-        **REASON_CODE,
     },
 )
 PART = Layout(

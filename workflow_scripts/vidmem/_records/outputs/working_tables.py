@@ -155,6 +155,7 @@ MATCHED_REGIONS = Layout(
         "query_first, query_last, reference_first, reference_last": "The first and the last matching frame of each clip; -1 if "
         "there is none.",
     },
+    {"kind": "As for the nearest neighbours."},
     title="Matched regions",
 )
 SCORES = Layout(

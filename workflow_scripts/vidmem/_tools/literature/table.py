@@ -31,7 +31,7 @@ EXACT = "exact"
 SSCD_RATE = "sscd_above_half"
 RATES = [*PIXEL_RULES, SSCD_RATE]
 IMAGE_COUNTS = [*(f"{rule}_distinct" for rule in PIXEL_RULES), "n_images", "n_training_images"]
-COLUMNS = LITERATURE.names_before("reason_code")
+COLUMNS = LITERATURE.names
 OPTIONAL_INTEGERS = ["step", "epoch", "n_resized", *(f"{rate}_count" for rate in RATES), *IMAGE_COUNTS]
 
 
