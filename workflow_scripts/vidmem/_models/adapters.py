@@ -1,4 +1,11 @@
-"""Adapters put into a pipeline. Every tensor of their files is applied, or the error names it."""
+"""Adapters put into a pipeline. Every tensor of their files is applied, or the error names it.
+
+Special cases:
+    * In float32, adapters are merged into the weights and cost no time. With half precision or quantization, they stay
+      unmerged.
+    * A network that was saved with an adapter still attached is refused, because the file lacks the adapter's scale. Fuse the
+      adapter, unload it, and save again.
+"""
 
 from __future__ import annotations
 

@@ -2,6 +2,15 @@
 
 Only `call_function` and `describe_function` run the file.
 The rest reads it, and imports no torch, because the workflow asks before its first job.
+
+Special cases:
+    * The function takes no arguments, and returns a wrapped network or any diffusers pipeline. For the latter, the key
+      `pipeline` names its class. Paths in the file start at the folder where the command runs.
+    * The file runs in each job that needs the model, so the jobs of a cluster need its packages. `--model` also runs it once
+      at the start, to learn its size.
+    * An audit generates again when the file, a module beside it, or a file that they name by a plain string has changed. It
+      cannot see a computed path: add `--forcerun generate_clips invert_images probe_model` after such weights change. `vidmem
+      invert` hashes the loaded weights themselves.
 """
 
 from __future__ import annotations

@@ -2,6 +2,16 @@
 
 diffusers' from_single_file only logs what it drops, ignores the scales of fp8 weights, and is absent from most video pipelines.
 So only its conversions of names are used here.
+
+Special cases:
+    * A single file may hold a denoiser, an autoencoder and text encoders. The base supplies the configuration, and every
+      network that the file lacks. Noise schedules, losses and EMA copies in the file are ignored.
+    * Diffusers' names load for every class, with or without the prefix `model.diffusion_model.`. The authors' names, as in
+      ComfyUI, load for Stable Diffusion, Wan, HunyuanVideo and LTX-Video, among others, but not for CogVideoX.
+    * Weights in fp8 are multiplied by their `scale_weight` or `weight_scale`, of which each tensor or row has one. They then
+      run in the model's `dtype`, so they save no memory.
+    * Files in int8 or nvfp4, with scales of blocks, or in scaled fp8 without the scales are refused. So is a file with a
+      tensor that no network takes, or with none for a parameter.
 """
 
 from __future__ import annotations

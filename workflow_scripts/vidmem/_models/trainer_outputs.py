@@ -1,6 +1,12 @@
 """Trainings as they lie on disk: a checkpoint becomes its base model, with the parts that the training changed.
 
 This module uses the standard library only, because the workflow reads every configuration with it.
+
+Special cases:
+    * A checkpoint inside the output folder of a finished training needs no `base`.
+    * In a pattern of checkpoints, `x_v1` beside `x_v1-000008`, or a name that ends in `last` or `final`, becomes the model
+      `<name>-last`.
+    * Extra weights beside a saved pipeline are not loaded. The run names the key that would load them.
 """
 
 from __future__ import annotations

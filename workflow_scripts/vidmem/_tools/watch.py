@@ -1,4 +1,11 @@
-"""Memorization while a model is trained: a few clips are generated between two steps, and compared with the training clips."""
+"""Memorization while a model is trained: a few clips are generated between two steps, and compared with the training clips.
+
+Special cases:
+    * The training keeps its random state. The networks keep their modes, `requires_grad`, devices and precision, even with
+      offload, or after an error or Ctrl-C.
+    * If memory runs out, the batch size is reduced.
+    * If a sample contains NaN, the rates are NaN, and `watch.last.reason` says why.
+"""
 
 from __future__ import annotations
 

@@ -5,6 +5,11 @@ Only these files are tried. Most are damaged and fail again. Then their shard st
 Special cases:
     * After an update of vidmem, a corpus of over 200,000 items tries 20 undecodable files again for each cause of failure.
       It tries the others only if one of these can be read.
+    * Failed files are tried again when vidmem's reader, PyAV, Pillow or OpenCV has changed, unless you add `--rerun-triggers
+      mtime`.
+    * If a file gets a new status, its shard's descriptors, the searches and the inversions are computed again. Prompts and
+      samples are kept, except the samples of a model with `first_frame`, or with a `prompts.rank` of `curated` or
+      `duplicates`.
 """
 
 from __future__ import annotations

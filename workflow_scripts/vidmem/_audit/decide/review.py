@@ -1,6 +1,15 @@
 """A person's review: the decisions on pairs that they have saved from the report's page.
 
 A decision identifies its two files by their contents. So it still applies after they are renamed, and in another audit.
+
+Special cases:
+    * A decision does not survive an overwrite of its files. Content and motion are decided separately, and a pair of the same
+      scene is not flagged by motion.
+    * Decisions and undo survive a reload of the page. All its tabs share their decisions, and Z undoes only those of its own
+      tab.
+    * Among duplicates, a copy that shares only a part is an overlap.
+    * A pair with the label 0 is no verified copy. It leaves the rates of the answer, but still counts in the rate by score.
+    * `vidmem gate --labels` updates `verdict.json`, but not `report.html`.
 """
 
 from __future__ import annotations

@@ -1,4 +1,15 @@
-"""The model of an inversion: its entry in a configuration, its cost, and the loaded pipeline."""
+"""The model of an inversion: its entry in a configuration, its cost, and the loaded pipeline.
+
+Special cases:
+    * An interrupted inversion can go on with another `--offload`. `--offload none` forbids offload. Wan 2.2 A14B needs it to
+      fit 80 GB at 81 frames of 480 x 832.
+    * A pipeline that you load yourself keeps its model, sequential or group offload, and its weights in fp8 by
+      `enable_layerwise_casting`. Rounding to fp8 changes the model, and so its scores. A network that was only cast by
+      `.to(torch.float8_e4m3fn)` cannot compute, and is refused.
+    * Offload and fp8 are tested on a CPU and a mock GPU. Quantizers such as bitsandbytes, and offload with CUDA streams, are
+      untested.
+    * An image-to-video model is given the first of the inverted frames.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,25 @@
-"""Assemble the examples of a set: each video or image with all that a trainer reads beside it, such as its mask."""
+"""Assemble the examples of a set: each video or image with all that a trainer reads beside it, such as its mask.
+
+Special cases:
+    * Sidecars of any ending belong to their video or image: `cat.txt`, `cat.png.json`, `cat.en.srt`, `cat.wav`,
+      `cat_0512x0512_sdxl.npz`.
+    * So do files of its name in parallel folders: `masks/`, `labels/train/`, `captions/`, `Annotations/`, `_latent_cache/`.
+    * So do control inputs: `control_1/`, `conditioning_images/`, `depth/`, `control/cat_0.png`, `cat-condlabel.png`. A
+      trainer's settings inside the set may name their folder, as `control_directory`, `control_path` or
+      `conditioning_data_dir`.
+    * Pairs are known by their folders or names: `source` and `target`, `input` and `output`, `start` and `end`, `lq` and `hq`,
+      `gray` and `color`, `A` and `B`. So are cameras: `cam_high/` and `cam_wrist/`, or `7_left.png` and `7_right.png`. At
+      least two examples must follow such a convention.
+    * An example may have a folder of its own, as in `7/source.png`, `7/target.png` and `7/prompt.txt`. A sample of WebDataset
+      is an example, too.
+    * A row of a list joins the files that it names, as in the columns `image` and `conditioning_image`, or those that end in
+      `_file_name`.
+    * Equal names alone make no example: `cat/1.jpg` and `dog/1.jpg` are two, and so are `1.png` and `1.jpg`.
+    * Two duplicates both stay if a list gives them different annotations, in columns such as `bbox`, `conversations` or
+      `answer`.
+    * The label of an example comes from a column such as `label` or `class`, from a `.cls` file, or from its class or concept
+      folder.
+"""
 
 from __future__ import annotations
 

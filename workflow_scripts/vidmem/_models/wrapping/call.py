@@ -1,4 +1,12 @@
-"""`vidmem.wrap`: check a user's denoiser, and build a pipeline around it."""
+"""`vidmem.wrap`: check a user's denoiser, and build a pipeline around it.
+
+Special cases:
+    * The `condition` of a wrapped network must take either any text, or the numbers of classes from `"0"`. Guidance is off
+      unless you ask for it.
+    * Without `sampler`, a sample takes 50 steps. Your own sampler keeps its steps and its guidance.
+    * If your sampler adds noise, or ignores the noise that it is given, InvMM takes a stand-in and compares their samples. A
+      sampler that adds noise is seeded for each batch, so its samples depend on the key `batch`.
+"""
 
 from __future__ import annotations
 

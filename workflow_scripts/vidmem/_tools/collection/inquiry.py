@@ -1,4 +1,9 @@
-"""Asks each model of an audit about a collection: reads the clips, measures them, and tests them together."""
+"""Asks each model of an audit about a collection: reads the clips, measures them, and tests them together.
+
+Special cases:
+    * An image-to-video model (`first_frame: target`) is given the first of the frames that are measured.
+    * Duplicates count once in each set. Unusable files are counted with their reason.
+"""
 
 from __future__ import annotations
 

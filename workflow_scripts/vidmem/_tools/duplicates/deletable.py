@@ -1,4 +1,12 @@
-"""Which files of a set may be deleted once some of its items are dropped."""
+"""Which files of a set may be deleted once some of its items are dropped.
+
+Special cases:
+    * An archive may be deleted only if all its items are dropped.
+    * Parquet files always stay, and so do files of which a list names a segment or a crop. `vidmem split` removes single items
+      from them.
+    * A file of several arrays stays, because it may hold labels or test data.
+    * The target of a kept link stays. So do excluded files, raw photographs, previews, weights and the files of LeRobot.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,13 @@
-"""A corpus searched against itself: which of its items are duplicates, overlap, or share an intro or a scene."""
+"""A corpus searched against itself: which of its items are duplicates, overlap, or share an intro or a scene.
+
+Special cases:
+    * A file leaks only if it matches the other set directly, and not through a duplicate. Its whole example is dropped with
+      it.
+    * An image that is a frame of a video overlaps that video.
+    * A shared intro or outro lasts less than two thirds of the longer video.
+    * In a group of more than five files, `pairs.csv` has only some of the pairs. It always has that of a dropped file with the
+      kept one.
+"""
 
 from __future__ import annotations
 

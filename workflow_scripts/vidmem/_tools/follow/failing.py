@@ -1,4 +1,12 @@
-"""Which findings stop a training under --fail-on-copies and --fail-on-memorized: only those that the training has caused."""
+"""Which findings stop a training under --fail-on-copies and --fail-on-memorized: only those that the training has caused.
+
+Special cases:
+    * A copy does not stop the training if the base model already made it, if it is of a regularization image, or if a rollback
+      has abandoned its step.
+    * A copy whose name states no step does stop it.
+    * In wandb's folder, nothing stops the training until two steps are complete. Until then, a conditioning image looks like a
+      sample.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,17 @@
-"""Check that two verdicts can be compared: they must measure the same thing, on the same data and prompts."""
+"""Check that two verdicts can be compared: they must measure the same thing, on the same data and prompts.
+
+Special cases:
+    * The gate refuses if the training data, a stated threshold, a metric or another part of the definition differs. It only
+      warns if the new audit reads files that the older one could not, and the dataset is no larger.
+    * It refuses if less than `gate.common` of the larger audit's prompts are in both, or if the older audit fails the rule
+      `missing`. It also refuses a verdict of a later version of vidmem.
+    * A refusal has the exit status 1 with a configuration, and 2 between two verdicts. Between two verdicts, samples without
+      prompts may differ in name and number.
+    * Calibrated thresholds, training sources, coverage, the first pass and the weights of SSCD may differ. The gate names the
+      difference, and counts at the higher threshold where it knows the scores.
+    * Models are paired by name, unless each verdict has exactly one. Only the limits apply to a new model without a
+      counterpart. If there are several models and no names agree, the gate refuses.
+"""
 
 from __future__ import annotations
 

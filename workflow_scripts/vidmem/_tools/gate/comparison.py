@@ -1,4 +1,23 @@
-"""Compare two verdicts: a model fails the gate if it memorizes more than the one before it."""
+"""Compare two verdicts: a model fails the gate if it memorizes more than the one before it.
+
+Special cases:
+    * The rule `against` takes the exact McNemar test on the common prompts. A rise is significant if p is below 1 -
+      `interval.level`.
+    * A rise that is not significant passes only if the interval of the difference (Agresti and Min 2005) ends below
+      `answer.margin`. Otherwise the prompts are too few.
+    * A model fails if false positives flag more than 1 - `answer.margin` of the prompts, because that would hide any rise.
+    * A model fails if the new verdict lacks it, or if only one verdict defines a rate. A rate that neither defines, such as
+      motion for images, passes if the other kind was compared.
+    * With a calibrated threshold, `against` also counts the prompts whose memorized samples score below it.
+    * In a narrow domain, most real items share a scene, and flagged samples mean little. `against` then tests the rate of
+      verified copies, unless samples show a training scene even more often than real items do.
+    * If the search misses most edited copies of its self-test, `against` says that it may miss a rise. That fails no model.
+    * A sample whose frames could not be read for verification counts as a new copy. Matches that a template explains, such as
+      a watermark, count in neither audit.
+    * Against a verdict without verification, the gate only compares rates, and says so.
+    * If a rule of vidmem has changed between the audits, the gate names it. Unchanged samples then pass, even if more of them
+      count as copies.
+"""
 
 from __future__ import annotations
 

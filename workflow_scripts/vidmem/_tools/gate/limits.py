@@ -1,4 +1,10 @@
-"""Check a single verdict: whether its audit is complete enough, and whether its rates keep the configured limits."""
+"""Check a single verdict: whether its audit is complete enough, and whether its rates keep the configured limits.
+
+Special cases:
+    * The rule `missing` fails a model if the answer's rule `too_much_missing` applies. Unless its answer on content is
+      *memorized*, the rules `unread_data` and `unsplit_sheets` fail it, too.
+    * The limit `memorized_rate` is on the rate of memorized samples. The other limits are on the rate by score.
+"""
 
 from __future__ import annotations
 

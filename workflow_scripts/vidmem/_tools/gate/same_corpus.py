@@ -2,6 +2,15 @@
 
 Only bytes, names and counts show a difference. Decoded pixels and computed floats may differ between processors,
 so their digests count only where they are equal.
+
+Special cases:
+    * The gate refuses another number of training items, or a clearly different total length.
+    * For whole videos, it also refuses other files, names, captions, splits or stated copies, and settings that change the
+      frames.
+    * For windows it does the same, but other files count only if their pixels differ, too. It checks the files of a fixed
+      sample of 1,000 items of each corpus, and no file if one of these is gone.
+    * Against a verdict of 0.5.0 or earlier, it checks the files of whole videos, and otherwise only the number and the length.
+    * Nothing is left unchecked if both audits decoded the same pixels.
 """
 
 from __future__ import annotations

@@ -1,4 +1,24 @@
-"""Fills the sides of a split with what the trainer read before: links to footage, copies of the rest, and filtered lists."""
+"""Fills the sides of a split with what the trainer read before: links to footage, copies of the rest, and filtered lists.
+
+Special cases:
+    * Videos and images become relative links. Captions, masks, labels and caches are copied, so that a captioner cannot
+      overwrite the originals.
+    * A list (CSV, TSV, JSON, JSON lines, COCO, or `videos.txt` with `prompts.txt`) has the rows of its side, byte for byte.
+      Only relative paths that would break are rewritten.
+    * A list is filtered even if its paths have another folder, ending or case than the files. If such a path fits files of
+      both sides, its row is left out.
+    * If a list is split in place of a folder, the sides get the list, the files that it names, and their sidecars.
+    * Parquet files and workbooks keep their schema. A workbook loses its styles and formulas.
+    * A `.tar`, or a numbered shard such as `007.tar.gz`, becomes a tar of that name on each side that has a sample of it.
+      Other archives are unpacked, below a folder such as `part_zip/`.
+    * An array of several items becomes PNG files, with a text for each caption, but without labels. Its own test data is left
+      out.
+    * A LeRobot data set gets a list of episodes beside each side, such as `training-episodes.json`.
+    * Files of no example, such as `dataset.toml`, are copied to both sides. A Hugging Face dataset card loses its sizes.
+      Hidden and excluded files, weights and caches of no example are left out.
+    * A repeated split adds the files that an example lacks on its side, such as a new mask. `--out` must be a new folder, an
+      empty one, or an earlier split of the same data.
+"""
 
 from __future__ import annotations
 

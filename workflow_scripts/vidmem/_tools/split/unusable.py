@@ -1,4 +1,13 @@
-"""The items that a split leaves out because their files are broken, or are not where the metadata says."""
+"""The items that a split leaves out because their files are broken, or are not where the metadata says.
+
+Special cases:
+    * A file that is missing, empty, undecodable, a Git LFS pointer, or unlike its listed hash is left out with its whole
+      example. It is removed from the lists of both sides. If no whole example is left, the split stops.
+    * A file that vidmem does not read, as for its size or format, goes into training, because a trainer may read it. It does
+      not count towards the held-out fraction.
+    * Footage in a LeRobot data set that `meta` gives to no episode is left out, because it may show any episode. For a set
+      that lacks a camera or has wrong metadata, use `--exclude`.
+"""
 
 from __future__ import annotations
 

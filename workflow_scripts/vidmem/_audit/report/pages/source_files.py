@@ -1,4 +1,11 @@
-"""Whether the viewer may play the source file of a clip, and what it must know to find the right second there."""
+"""Whether the viewer may play the source file of a clip, and what it must know to find the right second there.
+
+Special cases:
+    * The viewer is tested in Chromium and Firefox. It counts seconds from the first frame of a file.
+    * If the browser cannot seek to the right frames, the viewer plays a preview of up to three seconds, and says so. That can
+      happen with files that were cut without re-encoding, with several video tracks, and in Firefox with Matroska files.
+    * If a copy runs backwards, so does the training video beside it. A large file then plays in jumps.
+"""
 
 from __future__ import annotations
 
