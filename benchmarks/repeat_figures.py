@@ -1,4 +1,4 @@
-"""Fetch the labelled sets, audit them, and print the accuracy tables. See docs/how-to/repeat-the-figures.md.
+"""Fetch the labelled sets, audit them, and print the accuracy tables. See benchmarks/repeat_figures.md.
 
 Options after -- go to `vidmem audit`. The exit status is 1 if a file is missing or an audit failed.
 """

@@ -1,7 +1,7 @@
 # Published samples of Latte and GLOBER against UCF-101: Table 2 and Figure 4 for real models, without a GPU.
 #   python benchmarks/repeat_figures.py ucf --only-fetch
 #   vidmem configs/published-samples.yaml
-# The samples were selected, so their rates are not those of the models: docs/how-to/repeat-the-figures.md.
+# The samples were selected, so their rates are not those of the models: benchmarks/repeat_figures.md.
 run: published-samples
 preset: standard
 shards: 1

@@ -21,7 +21,7 @@ def test_a_model_gets_its_own_samples(model):
 
 @pytest.mark.slow
 def test_the_documented_audit_against_all_of_ucf_is_planned(project, run):
-    page = (ROOT / "docs/how-to/repeat-the-figures.md").read_text().replace("\\\n", "")
+    page = (ROOT / "benchmarks/repeat_figures.md").read_text().replace("\\\n", "")
     (command,) = [line for line in page.splitlines() if line.startswith(f"vidmem {CONFIG} --config")]
     folder = project()
     (folder / "data/real-sets/ucf/generated").mkdir(parents=True)
