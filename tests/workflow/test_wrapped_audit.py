@@ -14,7 +14,7 @@ from forked_snakemake import command
 from workflow_helpers import ROOT
 
 pytestmark = pytest.mark.slow
-GUIDE = (ROOT / "docs/how-to/wrap.md").read_text(encoding="utf-8")
+GUIDE = (ROOT / "docs/how-to/invert.md").read_text(encoding="utf-8")
 DESCRIPTORS = {"preset": "sscd-distilled-160"}
 PLAN = {"steps": 2, "check_every": 2, "batch": 1, "samples": 2, "sampler_steps": 4}
 

@@ -1,4 +1,4 @@
-"""The examples of docs/how-to/wrap.md, on code that we did not write."""
+"""The examples of docs/how-to/invert.md, on code that we did not write."""
 
 import importlib
 import re
@@ -45,7 +45,7 @@ def example(root):
     """Runs the example that has some text, and returns its model."""
 
     def run(text, **names):
-        blocks = re.findall(r"```python\n(.*?)```", (root / "docs/how-to/wrap.md").read_text(encoding="utf-8"), re.S)
+        blocks = re.findall(r"```python\n(.*?)```", (root / "docs/how-to/invert.md").read_text(encoding="utf-8"), re.S)
         (code,) = (block for block in blocks if text in block)
         assert len(code.splitlines()) <= 5
         names |= {"vidmem": vidmem, "torch": torch, "diffusers": diffusers}

@@ -91,7 +91,7 @@ def missing_subject(run: Run) -> Errors:
     """An error if a question is asked without the file or the folder that it is about."""
     asked = run.plan.due_rules()
     if "hidden" in asked and not run.audit.mitigations:
-        hint = "docs/how-to/mitigate.md has an example"
+        hint = "docs/how-to/guard.md has an example"
         return {"mitigations": VidmemError("a mitigation to look behind", "none", "config key mitigations", hint)}
     return {
         key: VidmemError(what, "none", f"config key {key}", f"--config {key}=PATH -- {target}")
