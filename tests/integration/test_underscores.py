@@ -25,7 +25,16 @@ WITHOUT_PUBLIC_CALL = {
     "train.py": {"_is_avx512_bf16_supported"},
 }
 """Private names of other packages. Each needs an error if it is missing, and a case in models/test_private_names.py."""
-OF_THE_STANDARD_LIBRARY = {"_actions", "_ActionsContainer", "_clear", "_run_exitfuncs", "_registry", "_registered_with_atexit"}
+OF_THE_STANDARD_LIBRARY = {
+    "_actions",
+    "_action_groups",
+    "_group_actions",
+    "_ActionsContainer",
+    "_clear",
+    "_run_exitfuncs",
+    "_registry",
+    "_registered_with_atexit",
+}
 OWN_KEYS = {"_further", "_judged"}
 LOOKUPS = {"getattr", "hasattr", "setattr", "delattr", "attrgetter", "methodcaller", "import_module", "get", "pop"}
 

@@ -31,7 +31,7 @@ from .invert_command import add_invert_options
 
 COMMANDS = {
     "audit": "audit samples or a model against training data; without arguments, run the built-in example",
-    "content": "the same by content only, which is faster",
+    "content": "audit by content only, which is faster: whole videos then need no optical flow and no controls",
     "compare": "compare one sample with one training video or image",
     "invert": "measure how strongly a model has memorized each of some items, by InvMM",
     "duplicates": "find duplicates and overlaps in a folder, or leaks between two",
@@ -39,15 +39,15 @@ COMMANDS = {
     "find": "search the training data and the samples of an audit for one file",
     "collection": "dataset inference: test whether a model was trained on a collection",
     "gate": "fail if a model memorizes more than a released one: vidmem gate OLD.json NEW.json",
-    "init": "write a commented configuration",
-    "preflight": "check that all that an audit needs is there",
-    "part": "list the files of the part of a data set that an audit reads",
-    "trial": "generate one sample of each model",
-    "estimate": "estimate the time and storage of an audit",
-    "fetch": "download weights, models and data sets",
+    "init": "write a commented configuration, and the negative prompts that it names",
+    "preflight": "list what an audit needs, and fail while any of it is missing",
+    "part": "list the files that an audit of a part of a dataset reads, and whether they are there",
+    "trial": "generate one sample of each model in two denoising steps, and print its time and peak memory",
+    "estimate": "estimate the jobs, time, storage, network evaluations and downloads of an audit",
+    "fetch": "download weights, models and pinned datasets",
     "cache": "show the place and size of the feature cache and of the weights, or clear the features",
-    "tables": "make only the tables, InvMM's included",
-    "figures": "make only the figures, InvMM's included",
+    "tables": "make only the tables; those of InvMM need the inversions, which take long",
+    "figures": "make only the figures; those of InvMM need the inversions, which take long",
     "literature": "report f_mem and the other numbers by which papers measure memorization",
     "hidden": "test whether mitigations remove memorization or only hide it",
 }
@@ -61,6 +61,12 @@ TASKS = {
 """The headings under which the help lists the commands."""
 SUBJECTS = {"find": "FILE", "collection": "FOLDER", "gate": "VERDICT.json"}
 """Command -> what it asks about."""
+SUBJECT_HELP = {
+    "find": "the video or image to search for",
+    "collection": "the videos or images that may have been in the training data",
+    "gate": "the verdict of the released model",
+}
+WHICH_AUDIT = "Without FILE.yaml, the command uses the only audit in ./results"
 BEFORE_TRAINING = ("duplicates", "split")
 """Commands on a folder alone."""
 WITHOUT_SNAKEMAKE = ("init", "compare", "invert", "cache")
@@ -114,11 +120,11 @@ def parser() -> Parser:
             (add_cache_options if name == "cache" else add_invert_options)(own)
             continue
         if name == "init":
-            own.add_argument("file", nargs="?", default="audit.yaml", help="the new file (audit.yaml)")
+            own.add_argument("file", nargs="?", default="audit.yaml", help="the new configuration; default: %(default)s")
         elif name == "compare":
             own.add_argument("sample", help="a generated video or image, or a folder of frames")
             own.add_argument("source", metavar="training", help="a training video or image, or a folder of frames")
-            own.add_argument("--frame-rate", type=POSITIVE, metavar="HZ", help="rate of a folder of frames")
+            own.add_argument("--frame-rate", type=POSITIVE, metavar="HZ", help="frame rate of a folder of frames")
             own.add_argument("--levels", **READING["levels"])
             add_side_levels(own, ("generated", "training"))
         else:
@@ -142,12 +148,15 @@ def _add_named_options(own: Parser, name: str) -> None:
     """Add the options that the command of this name has."""
     if name != "init":
         own.add_argument(
-            "--weights", metavar="FILE", help="SSCD's weights in place of a download: Meta's sscd_disc_mixup.torchscript.pt"
+            "--weights",
+            metavar="FILE",
+            help="SSCD's weights in place of a download, such as Meta's sscd_disc_mixup.torchscript.pt",
         )
     if name in SUBJECTS:
-        own.add_argument("subject", metavar=SUBJECTS[name], help="without FILE.yaml, the only audit in ./results is asked")
+        own.add_argument("subject", metavar=SUBJECTS[name], help=f"{SUBJECT_HELP[name]}. {WHICH_AUDIT}")
     if name in ("audit", "content", "compare", *BEFORE_TRAINING):
-        own.add_argument("--json", action="store_true", help="print the result as JSON, and all else to stderr")
+        result = {"audit": "verdict, with a list of copies,", "content": "matches", "compare": "matches"}.get(name, "result")
+        own.add_argument("--json", action="store_true", help=f"print the {result} as JSON, and all else to stderr")
         own.add_argument("--fail-on-copies", action="store_true", help=f"exit with {COPIES_FOUND} if a copy is verified")
     if name in ("audit", "content"):
         own.add_argument(
@@ -158,29 +167,46 @@ def _add_named_options(own: Parser, name: str) -> None:
         own.add_argument(
             "--fail-on-inconclusive",
             action="store_true",
-            help=f"exit with {COPIES_FOUND} if the answer is inconclusive, or if only motion is memorized",
+            help=f"exit with {COPIES_FOUND} if a model's answer is inconclusive, as when many files cannot be read, "
+            "or if only its motion or regions are memorized",
         )
     if name == "audit":
         own.add_argument(
-            "--follow", action="store_true", help="audit each new sample of --generated while a training runs, until Ctrl-C"
+            "--follow",
+            action="store_true",
+            help="audit each new sample of one --generated folder while a training runs, until Ctrl-C. It takes no --model, "
+            "no configuration, and of Snakemake's options only --cores",
         )
     if name == "find":
         own.add_argument("--levels", dest="clip_levels", **READING["levels"])
     if name == "collection":
-        own.add_argument("--held-out", dest="unseen", metavar="FOLDER", help="in place of the audit's own held-out data")
+        own.add_argument(
+            "--held-out",
+            dest="unseen",
+            metavar="FOLDER",
+            help="items of the same kind that no model saw; default: the audit's held-out data",
+        )
     if name == "gate":
         own.usage = "%(prog)s VERDICT.json [NEW_VERDICT.json | FILE.yaml] [options]"
         own.add_argument("--fail-on-memorized", action="store_true", help="also fail if a training source is newly exposed")
     if name in ("audit", "content", "gate", *BEFORE_TRAINING):
         own.add_argument(
-            "--labels", metavar="FILE", help="decisions that the page saved; later runs on these folders keep them; or none"
+            "--labels",
+            metavar="FILE",
+            help="apply the decisions that you saved from the report's page. Later runs on these folders keep them, "
+            "until `--labels none`",
         )
     if name in BEFORE_TRAINING:
         own.add_argument("--fail-on-leaks", action="store_true", help=f"exit with {COPIES_FOUND} if two sets share footage")
         add_duplicate_options(own, name == "split")
     elif name != "init":
         for kind in ("content", "motion"):
-            own.add_argument(f"--{kind}-threshold", type=SCORE, metavar="X", help=f"score from which {kind} is flagged")
+            own.add_argument(
+                f"--{kind}-threshold",
+                type=SCORE,
+                metavar="X",
+                help=f"score from which a sample is flagged by {kind}, in place of the configured or calibrated threshold",
+            )
     if name in ("audit", "content", "literature", "preflight", "trial", "estimate"):
         add_options(own)
 

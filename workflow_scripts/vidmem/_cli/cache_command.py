@@ -20,7 +20,7 @@ WAIT_S = 10.0
 def add_cache_options(parser: ArgumentParser) -> None:
     """Add the arguments of the command to its parser."""
     parser.epilog = "VIDMEM_CACHE names another folder than the default one. Weights are never deleted."
-    parser.add_argument("action", nargs="?", choices=["clear"], help="delete the features; runs that use them go on")
+    parser.add_argument("action", nargs="?", choices=["clear"], help="delete the cached features. Runs that use them go on")
     parser.add_argument("--clear", action="store_true", help="the same as clear")
     parser.add_argument("--json", action="store_true", help="print places and sizes as JSON")
 

@@ -22,9 +22,10 @@ if TYPE_CHECKING:
 
 OWN_HELP = {
     "steps": "denoising steps of a sample; default: the pipeline's, up to 20",
-    "frames": "default: the pipeline's, or fewer if most videos are shorter",
-    "fps": "at which videos are read; default: the model's",
-    "dtype": "default: bfloat16 where float32 is too large or too slow, and is not needed",
+    "frames": "frames that are read of each video; default: the pipeline's, or fewer if most videos are shorter",
+    "fps": "frame rate at which videos are read; default: the model's, or 8 if it states none",
+    "guidance": "guidance scale. An item is replicated at this scale, or without guidance; default: the pipeline's",
+    "dtype": "number format; default: bfloat16 where float32 is too large or too slow, and is not needed",
 }
 """Options of OF_MODEL whose default is another one in an inversion."""
 
@@ -38,21 +39,33 @@ def add_invert_options(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("-n", "--estimate", "--dry-run", action="store_true", help="only estimate time and memory")
     parser.add_argument("--name", help="results go to results/NAME; default: the names of the model and the items")
     parser.add_argument("--json", action="store_true", help="print the result as JSON, and all else to stderr")
-    model = parser.add_argument_group("the model; give the size, length and rate at which it was trained")
+    model = parser.add_argument_group("the model", "Give the size, length and rate at which it was trained.")
     for key, how in OF_MODEL.items():
         if key not in PROMPTING:
             names = ["--fps", "--frame-rate"] if key == "fps" else [f"--{key}"]
             model.add_argument(*names, **how).help = OWN_HELP.get(key, how["help"])
     parser.set_defaults(device="auto")
     search = parser.add_argument_group("the inversion")
-    search.add_argument("--max-steps", type=COUNT, metavar="N", help="optimization steps after which an item is given up (200)")
     search.add_argument(
-        "--mode", choices=["caption", "empty", "prompt", "embedding"], help="conditioning; default: caption, if all have one"
+        "--max-steps", type=COUNT, metavar="N", help="optimization steps after which an item is given up; default: 200"
     )
-    search.add_argument("--preset", metavar="NAME", help="hyperparameters: general (the default), or the paper's, such as ddpm")
-    search.add_argument("--plan", **SETTINGS, help="change one, such as batch=8 or samples=4")
-    search.add_argument("--seed", type=int, default=0, metavar="N", help="of the optimization (0)")
-    search.add_argument("--weights", metavar="FILE", help="SSCD's weights in place of a download")
+    search.add_argument(
+        "--mode",
+        choices=["caption", "empty", "prompt", "embedding"],
+        help="what the model is conditioned on; default: caption, if all items have one",
+    )
+    search.add_argument(
+        "--preset", metavar="NAME", help="the hyperparameters: general, or those of the paper, such as ddpm; default: general"
+    )
+    search.add_argument(
+        "--plan",
+        **SETTINGS,
+        help="change one hyperparameter, such as batch=8 or samples=4. The keys are those of `inversions.<name>.plan`",
+    )
+    search.add_argument("--seed", type=int, default=0, metavar="N", help="seed of the optimization; default: %(default)s")
+    search.add_argument(
+        "--weights", metavar="FILE", help="SSCD's weights in place of a download, such as Meta's sscd_disc_mixup.torchscript.pt"
+    )
 
 
 def run_invert_command(given: argparse.Namespace) -> int:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import inspect
+import re
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise
 from pathlib import Path
@@ -13,6 +14,7 @@ COMMAND = "python -m vidmem._reference"
 LIBRARY = Path(__file__).resolve().parents[1]
 REPOSITORY = LIBRARY.parents[1]
 """The root of the clone, if the library lies in one."""
+OPTION = re.compile(r"(?<![\w-])--[a-z][a-z-]*")
 
 
 def notice(source: str) -> str:
@@ -64,3 +66,27 @@ def meanings_in(record: type) -> dict[str, str]:
         if is_typeddict(inherited):
             meanings |= meanings_in(inherited)  # type: ignore[arg-type]
     return meanings | {ast.unparse(target): meaning for target, meaning in documented(definition.body)}
+
+
+def code(text: str) -> str:
+    """A text as a code span."""
+    return f"`{text}`"
+
+
+def prose(text: str) -> str:
+    r"""A docstring or a help text as Markdown that reads the same on any page.
+
+    Outside code spans, `<` and `$` are escaped, and options become code, because Sphinx would make a dash of their hyphens.
+    A relative link is reduced to its text.
+
+    >>> print(prose("--name <run> costs $1, unlike `<x>`. See [files](files.md)."))
+    `--name` &lt;run> costs \$1, unlike `<x>`. See files.
+    """
+    parts = re.split(r"(`[^`]+`)", re.sub(r"\[([^\]]+)\]\((?!https?:)[^)\s]*\.md[^)\s]*\)", r"\1", text))
+    parts[::2] = [OPTION.sub(r"`\g<0>`", part).replace("<", "&lt;").replace("$", "\\$") for part in parts[::2]]
+    return "".join(parts)
+
+
+def summary(node: ast.Module | ast.ClassDef | ast.FunctionDef | ast.AsyncFunctionDef) -> str:
+    """The first paragraph of a docstring, as Markdown on one line; '' without a docstring."""
+    return prose(" ".join((ast.get_docstring(node) or "").partition("\n\n")[0].split()))

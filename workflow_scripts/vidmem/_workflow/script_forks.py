@@ -2,6 +2,10 @@
 
 A script takes 1 to 15 seconds of a core until Python and its libraries are loaded, and an audit has a hundred scripts. A fork
 takes 0.05 s. The process has one thread. Else a lock that another thread holds would stay locked in the fork for ever.
+
+Special cases:
+    * The process that holds the libraries takes about 280 MB, or 600 MB with those for models.
+    * On macOS and Windows, on a machine with a GPU, and with `--sdm conda`, each job loads the libraries again.
 """
 
 from __future__ import annotations

@@ -2,6 +2,13 @@
 
 The folder is polled, because network file systems send no events for what another machine writes.
 Dates of files are compared only with each other, because the clock of a file server may differ from ours.
+
+Special cases:
+    * A PNG, JPEG, GIF, WebP, AVIF, AVI, MP4 or MOV file that ends as its format demands is read once it has not changed for
+      half a second. Other images and videos wait for 3 seconds.
+    * A file that is cut short, or has a temporary name such as `a.tmp.png`, waits for 20 seconds. If it is still broken, it
+      counts as not compared.
+    * In a large folder, it can take 30 seconds to notice a file that was overwritten in place.
 """
 
 from __future__ import annotations
@@ -31,8 +38,9 @@ PATIENCE_S = 20.0
 IDLE_CPU_FRACTION = 0.002
 """Fraction of a core that may go into looking at all files, while no folder shows a change."""
 SHORTEST_PAUSE_S = 2.0
+"""Fewest seconds between two such looks at all files."""
 LONGEST_PAUSE_S = 30.0
-"""Limits of the time between two such looks. Only they find a file that was overwritten in place, or appended to."""
+"""Most seconds between two such looks. Only they find a file that was overwritten in place, or appended to."""
 OF_TRAINER = re.compile(r"\.(log|out|err|wandb)$")
 """Files that change all the time during a training, and say nothing about a sample."""
 

@@ -1,4 +1,17 @@
-"""Follow a folder of samples: wait for complete files, audit them and renew the outputs, until somebody asks for the end."""
+"""Follow a folder of samples: wait for complete files, audit them and renew the outputs, until somebody asks for the end.
+
+Special cases:
+    * A replaced sample is audited again, and a deleted one leaves the audit.
+    * If the folder vanishes or cannot be listed, the last results stay.
+    * With `--first-frames`, the audit waits until a sample starts from one of them.
+    * A pattern of `--sample-names` that matches none of the first samples is an error.
+    * The cost of a new sample grows with the folder, and a video of a new length needs a new baseline.
+    * Each update replaces `report.html`, `statement.md` and the page's tables, and then `verdict.json`. The figures under the
+      page's details are drawn after Ctrl-C.
+    * SIGTERM and SIGHUP finish the audit as Ctrl-C does. A second Ctrl-C leaves the last complete results.
+    * Ctrl-C before any sample gives the exit status 130, and so does a second Ctrl-C. The status is 1 if no sample could be
+      compared.
+"""
 
 from __future__ import annotations
 

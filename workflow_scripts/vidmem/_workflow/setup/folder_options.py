@@ -91,40 +91,49 @@ SCORE = _shaped(r"0?\.\d+|[01](\.0*)?", "a number from 0 to 1", float)
 _SCALE = _shaped(r"\d*\.?\d+", "a number from 0", float)
 _SHARE = _shaped(r"0?\.\d*[1-9]\d*", "a share between 0 and 1, such as 0.1", float)
 READING: dict[str, dict[str, Any]] = {
-    "sequences": {"choices": ["auto", "always", "never"], "help": "whether numbered images are one video"},
+    "sequences": {"choices": ["auto", "always", "never"], "help": "whether numbered images are the frames of one video"},
     "axes": AXES | {"help": "axes of arrays, such as NHWC for images, THWC for a video or NTHW for grey videos"},
-    "frame_rate": {"type": POSITIVE, "metavar": "HZ", "help": "rate of videos that are images or arrays"},
+    "frame_rate": {"type": POSITIVE, "metavar": "HZ", "help": "frame rate of videos that are stored as images or arrays"},
     "grid": {"type": _shaped(r"auto|none|[1-9]\d?x[1-9]\d?", "auto, none, or rows and columns such as 1x3"),
-             "metavar": "ROWSxCOLUMNS", "help": "how samples are split into tiles; or none"},
-    "transparency": {"choices": ["white", "black", "stored"], "help": "what lies behind transparent parts"},
-    "levels": LEVELS | {"help": "black and white of arrays and 16-bit images; or mean=M,std=S if standardized; or full"},
-    "caption_lines": {"choices": ["all", "first"], "help": "lines of a text that are the caption"},
-    "caption_extension": {"type": _shaped(r"\.\w+", "an ending such as .caption"), "metavar": ".EXT", "help": "of captions"},
+             "metavar": "ROWSxCOLUMNS", "help": "how a grid of samples is split into tiles, such as 1x3; none keeps it whole"},
+    "transparency": {"choices": ["white", "black", "stored"], "help": "what lies behind the transparent parts of an image"},
+    "levels": LEVELS | {"help": "the values of black and white in arrays and 16-bit images, such as -1,1. Give mean=M,std=S "
+                                "for standardized data, or full for all 16 bits"},
+    "caption_lines": {"choices": ["all", "first"], "help": "which lines of a text file are the caption"},
+    "caption_extension": {"type": _shaped(r"\.\w+", "an ending such as .caption"), "metavar": ".EXT",
+                          "help": "ending of the files that hold captions"},
     "repeats": {"type": _shaped("true|false", "true or false", "true".__eq__), "metavar": "{true,false}",
-                "help": "whether a folder such as 10_name states repeats"},
-    "max_unpacked_gb": {"type": POSITIVE, "metavar": "GB", "help": "what a compressed file may unpack to"},
-    "include": {"action": "append", "metavar": "PATTERN", "help": "read what seems to be real data, a mask or a preview"},
-    "exclude": {"action": "append", "metavar": "PATTERN", "help": "leave files or folders out"},
+                "help": "whether the name of a folder, such as 10_name, states how often the training repeats its items"},
+    "max_unpacked_gb": {"type": POSITIVE, "metavar": "GB", "help": "largest size to which a compressed file may unpack"},
+    "include": {"action": "append", "metavar": "PATTERN",
+                "help": "read matching files even if they seem to be real data, a mask or a preview; may be repeated"},
+    "exclude": {"action": "append", "metavar": "PATTERN", "help": "leave matching files or folders out; may be repeated"},
 }  # fmt: skip
 """Keys that override a guess about a folder -> arguments of their options, which hold for all folders."""
+READING_TITLE = "overriding a guess about how files are read"
 OFFLOADS = ("none", "model", "sequential")
 OF_MODEL: dict[str, dict[str, Any]] = {
     "adapter": {"action": "append", "metavar": "FILE", "help": "a LoRA, or another adapter of peft; may be repeated"},
-    "prompts": {"type": Path, "metavar": "FILE", "help": "prompts to use instead of up to 200 training captions"},
-    "samples": {"type": COUNT, "metavar": "N", "help": "samples per prompt (2), or in all without prompts (100)"},
-    "steps": {"type": COUNT, "metavar": "N", "help": "denoising steps; default: those of the pipeline"},
+    "prompts": {"type": Path, "metavar": "FILE", "help": "a file of prompts; default: up to 200 training captions"},
+    "samples": {"type": COUNT, "metavar": "N",
+                "help": "samples per prompt, or in all if there are no prompts; default: 2 per prompt, or 100 in all"},
+    "steps": {"type": COUNT, "metavar": "N",
+              "help": "denoising steps. A DDPMPipeline takes 1,000, so on a CPU add `--sampler DDIMScheduler --steps 20`; "
+                      "default: those of the pipeline"},
     "sampler": {"metavar": "CLASS", "help": "a diffusers scheduler in place of the model's own, such as DDIMScheduler"},
     "frames": {"type": COUNT, "metavar": "N", "help": "frames of a sample; default: those of the pipeline"},
     "size": {"type": _shaped(r"[1-9]\d*x[1-9]\d*", "a size such as 480x832", lambda text: [*map(int, text.split("x"))]),
-             "metavar": "HxW", "help": "size of a sample; default: that of the model"},
+             "metavar": "HxW", "help": "height and width of a sample; default: that of the model"},
     "fps": {"type": POSITIVE, "metavar": "HZ", "help": "frame rate of the model; default: that of the pipeline"},
-    "guidance": {"type": _SCALE, "metavar": "SCALE", "help": "default: that of the pipeline; Turbo and LCM models need 1"},
-    "argument": SETTINGS | {"help": "for the pipeline's call; may be repeated"},
+    "guidance": {"type": _SCALE, "metavar": "SCALE",
+                 "help": "guidance scale. A Turbo, LCM or Lightning model needs about `--steps 4 --guidance 1`; "
+                         "default: that of the pipeline"},
+    "argument": SETTINGS | {"help": "a further argument of the pipeline's call; may be repeated"},
     "dtype": {"choices": ["float32", "float16", "bfloat16"], "help": "number format; default: float32 where that fits"},
     "offload": {"nargs": "?", "choices": OFFLOADS, "const": "model",
                 "help": "keep only one network on the GPU (model, which is meant without a value), or only one block "
                         "(sequential); default: the least that fits"},
-    "device": {"choices": ["auto", "cpu", "cuda"], "help": "default: auto, which takes a GPU if there is one"},
+    "device": {"choices": ["auto", "cpu", "cuda"], "help": "where the model runs; default: auto, a GPU if there is one"},
 }  # fmt: skip
 """Options for a model -> their arguments. `audit` takes all, and `invert` all but those of PROMPTING."""
 PROMPTING = ("prompts", "samples")
@@ -135,8 +144,9 @@ def _add_sources(parser: argparse._ActionsContainer) -> None:
         "--sources",
         type=_shaped(r".+", "auto, files, folders, scenes, a column or a pattern"),
         metavar="HOW",
-        help="which training files are of one recording, person or episode: folders, a column of their table, a pattern of "
-        "names such as '(.+)_take', scenes (those that look alike), files (none), or auto (common names; the default)",
+        help="which training files are of one source, such as a recording, a person or an episode. HOW is folders, a column "
+        "of their table, a pattern of names such as '(.+)_take', scenes (files that look alike), or files (each is a source); "
+        "default: auto, which knows common names",
     )
 
 
@@ -144,7 +154,7 @@ def _add_first_pass(parser: argparse._ActionsContainer) -> None:
     parser.add_argument(
         "--first-pass",
         action=argparse.BooleanOptionalAction,
-        help="scan at a small size, and score only the best matches at full size; the default from 20 minutes of video",
+        help="scan at a small size, and score only the best matches at full size; default: on from 20 minutes of video",
     )
 
 
@@ -157,19 +167,20 @@ def add_side_levels(parser: argparse._ActionsContainer, sides: Iterable[str]) ->
 def add_options(parser: argparse.ArgumentParser) -> None:
     """Give a parser the options of an audit of folders."""
     data = parser.add_argument_group(
-        "an audit without a configuration (a folder may also be an archive, an array, a .parquet, several files or a pattern)"
+        "an audit without a configuration",
+        "A folder may also be an archive, an array, a .parquet file, several files or a pattern.",
     )
     data.add_argument(
         "--training",
         action=_RealSet,
         metavar="FOLDER",
-        help="videos and images that the model was trained on, or a list of them",
+        help="videos and images that the model was trained on, or a list of files, segments or episodes",
     )
     data.add_argument(
         "--generated",
         metavar="[NAME=]FOLDER",
         action=_SampleSets,
-        help="its samples; each folder is a model, and so are all files together",
+        help="the model's samples. Repeat the option to compare models. Each folder is a model, and so are all files together",
     )
     data.add_argument(
         "--model",
@@ -177,7 +188,12 @@ def add_options(parser: argparse.ArgumentParser) -> None:
         metavar="FOLDER_OR_REPO",
         help="a diffusers pipeline that generates the samples here, or FILE.py:FUNCTION that returns a model",
     )
-    data.add_argument("--held-out", action=_RealSet, metavar="FOLDER", help="real data that no model saw: the baseline")
+    data.add_argument(
+        "--held-out",
+        action=_RealSet,
+        metavar="FOLDER",
+        help="real data that no model saw, for the baseline; in any form of --training",
+    )
     data.add_argument(
         "--first-frames", action=_Last, metavar="FOLDER", help="the images that image-to-video samples start from"
     )
@@ -186,11 +202,15 @@ def add_options(parser: argparse.ArgumentParser) -> None:
         "--sample-names",
         metavar="PATTERN",
         help="where the names of samples have their training step: a template such as '{run}_{step}_{prompt}', a regular "
-        "expression with such groups, none, or auto (the names of common trainers; the default)",
+        "expression with such groups, or none; default: auto, which knows the names of common trainers",
     )
     _add_first_pass(data)
-    data.add_argument("--name", help="results go to results/NAME; default: the name of the samples or the model")
-    for title, options in (("with --model", OF_MODEL), ("overriding what the inventory says was guessed", READING)):
+    data.add_argument(
+        "--name",
+        help="results go to results/NAME. If NAME has capitals, underscores or the like, that is a link to a folder with a "
+        "hash in its name; default: the name of the samples or the model",
+    )
+    for title, options in (("generating samples with --model", OF_MODEL), (READING_TITLE, READING)):
         group = parser.add_argument_group(title)
         for key, how in options.items():
             group.add_argument(f"--{key.replace('_', '-')}", **how)
@@ -203,18 +223,40 @@ def add_duplicate_options(parser: argparse.ArgumentParser, splits: bool) -> None
     """Give a parser the options of `vidmem duplicates`, or those of `vidmem split`."""
     parser.add_argument("subject", metavar="FOLDER", help="videos and images; or an archive, a table of files, or FILE.yaml")
     if splits:
-        parser.add_argument("--out", type=Path, metavar="FOLDER", help="gets training/ and held-out/; new, or an earlier split")
-        parser.add_argument("--held-out", dest="share", type=_SHARE, default=0.1, metavar="SHARE", help="of the items (0.1)")
         parser.add_argument(
-            "--seed", type=_shaped(r"\d+", "a whole number", int), default=0, metavar="N", help="of the choice (0)"
+            "--out",
+            type=Path,
+            metavar="FOLDER",
+            help="the folder that gets training/ and held-out/. It must be new, or hold an earlier split",
+        )
+        parser.add_argument(
+            "--held-out",
+            dest="share",
+            type=_SHARE,
+            default=0.1,
+            metavar="SHARE",
+            help="fraction of the items to hold out; default: %(default)s",
+        )
+        parser.add_argument(
+            "--seed",
+            type=_shaped(r"\d+", "a whole number", int),
+            default=0,
+            metavar="N",
+            help="seed of the random choice; default: %(default)s",
         )
         parser.add_argument("--scenes", action="store_true", help="keep the items of one scene on one side, too")
         _add_sources(parser)
         parser.add_argument("--copy", action="store_true", help="copy the files in place of linking them")
-    parser.add_argument("--against", type=Path, action=_Last, metavar="FOLDER", help="another set: what both have is a leak")
+    parser.add_argument(
+        "--against",
+        type=Path,
+        action=_Last,
+        metavar="FOLDER",
+        help="another set, such as test data. What both sets have is a leak",
+    )
     _add_first_pass(parser)
-    parser.add_argument("--name", help="results go to results/NAME; default: FOLDER-duplicates")
-    group = parser.add_argument_group("overriding what the inventory says was guessed")
+    parser.add_argument("--name", help="results go to results/NAME; default: the folders' names, with -duplicates")
+    group = parser.add_argument_group(READING_TITLE)
     for key in (key for key in READING if key != "grid"):
         group.add_argument(f"--{key.replace('_', '-')}", **READING[key])
-    group.add_argument("--against-levels", **LEVELS, help="--levels for the other set alone")
+    group.add_argument("--against-levels", **LEVELS, help="--levels for the set of --against alone")

@@ -1,4 +1,11 @@
-"""Tell a user's edits of a configuration from what the command wrote, by a copy that lies beside the file."""
+"""Tell a user's edits of a configuration from what the command wrote, by a copy that lies beside the file.
+
+Special cases:
+    * A repeated command replaces an edit of `audit.yaml` if an option states the same key, or if the key follows from the
+      folders. It names each edit that it keeps or replaces, and drops comments.
+    * An option for the model that you do not repeat returns to its default, and the command says that it replaces the samples.
+      Only the number format stays, once there are samples.
+"""
 
 from __future__ import annotations
 
