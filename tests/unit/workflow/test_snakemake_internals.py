@@ -56,13 +56,13 @@ def test_a_module_declares_the_internals_that_it_uses(module):
 @pytest.mark.parametrize("patch", patches_of(*MODULES), ids=lambda patch: patch.change.__name__)
 def test_a_patch_fits_the_installed_version_and_is_documented(root, patch):
     assert first_lacking(patch.uses) == ""
-    assert f"`{patch.change.__name__}`" in (root / "docs/reference/snakemake.md").read_text()
+    assert f"`{patch.change.__name__}`" in (root / "docs/reference/patches.md").read_text()
 
 
 def test_the_tested_versions_are_those_of_the_lock_and_the_manual(root):
     for package, version in versions.TESTED.items():
         assert f"\n{package}=={version}." in (root / "requirements.txt").read_text()
-        assert f"| `{package}` | {version} |" in (root / "docs/reference/snakemake.md").read_text()
+        assert f"| `{package}` | {version} |" in (root / "docs/reference/patches.md").read_text()
 
 
 @pytest.mark.parametrize(

@@ -2,6 +2,18 @@
 
 Snakemake alone may keep a result that is out of date, or repeat one that holds. The hook `onstart` cannot change the plan.
 So it stops the run before any result is touched, and says how to go on.
+
+Special cases:
+    * Without the patches, Snakemake would repeat costly work for an audit of an earlier release, for a copy without dates, and
+      for weights that were downloaded again. It would also compute the optical flow of whole videos again after a change
+      such as a new sample.
+    * Without the patches, Snakemake would keep outdated results in a copy without the folder `.snakemake`, and for a replaced
+      video with its old size and date.
+    * A profile that asks for job arrays stops the run, too. Add `--slurm-array-jobs none`.
+    * The message "Expected a Snakemake with ..." means that this version has changed how its settings, jobs or records are
+      read, which the checks need. Update vidmem, or install the tested version.
+    * Snakemake skips `onstart`, and so these checks, in a dry run, with `--no-hooks`, and when another workflow uses the audit
+      as a module. A module without the patches therefore warns at every start.
 """
 
 from __future__ import annotations

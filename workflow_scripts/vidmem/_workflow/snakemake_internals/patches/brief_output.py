@@ -1,4 +1,4 @@
-"""Snakemake without the lines that it prints in every run, for the command `vidmem`. Without this patch, they are shown.
+"""The command `vidmem` hides the lines that Snakemake prints in every run. Without this patch, they are shown.
 
 Some come before Snakemake reads any rule, so this file is run in place of `python -m snakemake`. It imports nothing of vidmem,
 because the rules choose which copy of the library they use. If the words of a line change, that line is shown.

@@ -1,4 +1,7 @@
-"""The scripts of a local run start as forks of one process that has the libraries loaded; see _workflow/script_forks.py."""
+"""The scripts of a local run start as forks of one process that has the libraries loaded.
+
+_workflow/script_forks.py has that process.
+"""
 
 from __future__ import annotations
 

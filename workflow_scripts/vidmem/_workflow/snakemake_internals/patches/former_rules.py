@@ -20,7 +20,10 @@ def rename_targets(workflow: Any) -> None:
 
 @patch(uses={"snakemake.resources:Resource": ["raw"]}, without="Set threads and resources by the present names of the rules.")
 def rename_rule_settings(workflow: Any) -> None:
-    """Let threads, resources and groups that are set for an earlier name hold. Apply it before the first rule is read."""
+    """Let threads, resources and groups that are set for an earlier name hold.
+
+    Apply it before the first rule is read.
+    """
     settings = workflow.resource_settings
     settings.overwrite_threads = present_settings(settings.overwrite_threads, _larger)
     settings.overwrite_resources = present_settings(settings.overwrite_resources, _larger_of_each)

@@ -1,5 +1,6 @@
-"""Some inputs count by their content, not by their date. _workflow/reruns/contents.py says which.
+"""Some inputs, such as weights, count by their content and not by their date.
 
+_workflow/reruns/contents.py says which.
 An edge of the graph that brings nothing new is hidden while Snakemake decides what runs, and is there again when it orders the
 jobs. A result that is out of date for a reason that Snakemake cannot see is forced.
 """

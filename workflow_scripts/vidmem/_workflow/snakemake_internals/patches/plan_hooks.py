@@ -1,4 +1,4 @@
-"""Two moments at which other patches are applied: before and after Snakemake makes its empty graph and opens its records.
+"""Other patches can act just before and after Snakemake makes its empty graph of jobs and opens its records.
 
 The documented hook `onstart` is too late to change a plan, and does not run in a dry run or if there is nothing to be done.
 """

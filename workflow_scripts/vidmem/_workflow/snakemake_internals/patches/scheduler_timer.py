@@ -1,4 +1,4 @@
-"""One timer for Snakemake's scheduler.
+"""Snakemake's scheduler gets a single timer, and looks for jobs once a second.
 
 The scheduler starts a timer whenever it wakes, and each timer wakes it again. So every finished job adds a pass a second for
 as long as other jobs wait. Each pass asks for the size of all their inputs.

@@ -1,4 +1,4 @@
-"""Each job on Slurm is judged by its own state.
+"""Each job on Slurm is judged by its own state, also if it was cancelled or preempted. Job arrays need this patch.
 
 With accounting, plugin 2.8 gives every task of an array the state of the last one, and takes a cancelled job for running.
 With squeue, it misses jobs that the controller has forgotten. With either, it waits for ever for a preempted job,

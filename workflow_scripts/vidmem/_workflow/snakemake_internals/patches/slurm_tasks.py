@@ -54,7 +54,7 @@ def own_command(arguments: Sequence[str], environment: Mapping[str, str]) -> str
     try:
         return zlib.decompress(bytes.fromhex(json.loads(base64.b64decode(given.strip("'\"")))[task])).decode()
     except (ValueError, KeyError, TypeError, zlib.error) as error:
-        hint = "another version of snakemake-executor-plugin-slurm? docs/reference/snakemake.md says which one is meant"
+        hint = "another version of snakemake-executor-plugin-slurm? docs/reference/patches.md says which one is meant"
         got = f"{type(error).__name__}: {error}"
         raise VidmemError(f"the command of task {task} in {OPTION}", got, "job array", hint) from error
 
