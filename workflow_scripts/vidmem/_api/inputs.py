@@ -1,4 +1,17 @@
-"""Turn the images and videos that a call is given into a path that the listing of a folder reads."""
+"""Turn the images and videos that a call is given into a path that the listing of a folder reads.
+
+Special cases:
+    * A PIL image is read as its file would be: upright by its EXIF orientation, and an animation as a video. After `seek(n)`,
+      only that frame is read, and a notice says so.
+    * An opened TIFF stands for all its pages. After `seek` to a later page, it stands for that page alone.
+    * `scan` reads a single array or tensor as it would read it from a file, also grey images `[N, H, W]` and flat rows. The
+      array is copied to `TMPDIR` in blocks.
+    * `scan` takes each item of each batch of a `DataLoader`. In any other iterable, an element with four axes is one video.
+    * A record such as `(image, label)` or `{"video": ..., "caption": ...}` stands for its image or video.
+    * Results name a file by its own name, and add folders only where two files have the same name. A file that is listed
+      twice is read once.
+    * An item in memory is named by its position, such as `generated-3.npy`, or by its key in a dictionary.
+"""
 
 from __future__ import annotations
 

@@ -197,7 +197,8 @@ def load_results(path: Path | str) -> Result:
     """Open the results of a finished workflow, also those of an earlier version.
 
     Args:
-        path: folder results/<run>, or a verdict. Away from its folder, a verdict has only its ten strongest matches.
+        path: folder results/<run>, or a verdict. A renamed or moved verdict, or one of version 0.1, has only its ten
+            strongest matches of each kind.
 
     Raises:
         VidmemError: it has no verdict, or only one that a later run has contradicted.

@@ -5,7 +5,7 @@ Special cases:
       its state dict as safetensors, on a machine where its code may safely run.
     * The result lies in `results/<run>/converted/<layout>-<digest>/`, which can be a model's `path` in other runs. You may
       delete the checkpoint then. Only a change of the base or of the key `checkpoint` needs it again.
-    * Of the `base`, only the autoencoder, text encoder and tokenizer are downloaded, as far as the checkpoint lacks them.
+    * Only the autoencoder, text encoder and tokenizer of the `base` are downloaded, as far as the checkpoint lacks them.
     * A conversion loads the whole checkpoint into memory, which takes 7.4 GB for VideoCrafter 2.
     * For LaVie and VideoCrafter, `steps` and `guidance` default to those of the official scripts.
 """
