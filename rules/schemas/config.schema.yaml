@@ -160,7 +160,7 @@ properties:
     $ref: "#/$defs/slug"
   split:
     expert: true
-    description: What `vidmem split` makes (docs/how-to/split.md). The command sets it.
+    description: What `vidmem split` makes (docs/how-to/duplicates.md). The command sets it.
     type: object
     additionalProperties: false
     required: [out]
@@ -194,7 +194,7 @@ $defs:
   threshold:
     description: >-
       Score from which a match is flagged. 'calibrated' picks it for calibration.false_positive_rate
-      (docs/how-to/calibrate-a-threshold.md).
+      (docs/how-to/label-pairs.md).
     type: [number, string]
     minimum: 0
     maximum: 1
