@@ -1,6 +1,8 @@
 """Count the table of findings: the rates of a model beside those of real items. Every rate of an answer is computed here.
 
 Special cases:
+    * The bound on motion and regions starts from how far the samples' flagged rate may exceed that of the real items. Memorized
+      samples may hide among the false positives, so this excess is divided by the fraction of real items that are not flagged.
     * The rate of flagged prompts can decide an answer, as that of flagged samples can. With `samples: every` it replaces the
       latter, except for a model that was given frames.
     * The intervals of baselines allow for the dependence between the real items of one source.
