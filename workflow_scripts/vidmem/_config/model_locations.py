@@ -88,6 +88,11 @@ def model_places(model: Config) -> dict[str, tuple[str, str | None, str | None]]
     return places
 
 
+def named_file(path: str, name: str | None) -> Path | None:
+    """The file of weights that a place of model_places names in a folder of this machine; None for any other place."""
+    return Path(path, name) if name and Path(path, name).is_file() else None
+
+
 def parts_of(model: Mapping[str, Any]) -> dict[str, Config]:
     """Parts of a model that lie in places of their own, by name.
 

@@ -353,3 +353,12 @@ def test_a_model_that_takes_no_prompt_is_advised_to_be_unconditional(audit, tmp_
     (tmp_path / "clips.csv").write_text("path,caption\na.mp4,\nb.mp4,\n")
     assert advice("Training data") == ["missing"]
     assert advice("Models", unconditional=4) == advice("Training data", unconditional=4) == []
+
+
+def test_an_adapter_in_the_working_folder_has_the_name_and_size_of_its_file(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "lora.safetensors").write_bytes(bytes(2000))
+    (tmp_path / "clip.mp4").write_bytes(bytes(5000))
+    model = {"function": "load", "adapters": [{"path": ".", "revision": None, "weight_name": "lora.safetensors"}]}
+    (found,) = model_needs.model_needs({}, {"net": model}, tmp_path / "hub", CALL)
+    assert (found.state, found.name, found.found) == ("here", "lora.safetensors (net)", "2 kB")

@@ -228,3 +228,12 @@ def test_what_takes_more_than_a_day_is_named():
              Cost("search_content", 1, 1, "", Span(0, math.inf), False, (), ("a",))]  # fmt: skip
     text = estimate_text(Estimate("mine", "cuda", costs, {}, [], [], []))
     assert re.findall("More than a day in all: .*", text) == ["More than a day in all: invert_images, 1 h to 56 h in 4 jobs"]
+
+
+def test_an_adapter_in_the_working_folder_is_named_by_its_file(tiny, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "lora.safetensors").write_bytes(b"weights")
+    tiny["models"]["net"]["adapters"] = [{"path": ".", "revision": None, "weight_name": "lora.safetensors"}]
+    rows = {row["what"]: row["from"] for row in download_rows(tiny, tmp_path)}
+    assert rows["lora.safetensors"] == "here"
+    assert "." not in rows

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from ..._config.audit import Audit
-from ..._config.model_locations import hub_repository, model_places, named_models
+from ..._config.model_locations import hub_repository, model_places, named_file, named_models
 from ..._config.schema import Config
 from ..._listing.hub_datasets import located
 from ..._models.kept_conversions import kept_record
@@ -52,8 +52,8 @@ def download_rows(config: Config, results: Path) -> list[dict]:
 def _model_rows(models: Sequence[Config]) -> list[dict]:
     """Downloads of models, each once: saved pipelines, bases of conversions, components and official checkpoints."""
     rows = []
-    for path in sorted({place[0] for model in models for place in model_places(model).values()}):
-        local = Path(path).is_dir()
+    places = (place for model in models for place in model_places(model).values())
+    for path, local in sorted({(str(named_file(path, name) or path), Path(path).is_dir()) for path, _, name in places}):
         absent = "hub repository" if hub_repository(path) else "no such folder"
         rows.append({"what": path, "from": "here" if local else absent, "bytes": 0 if local else None})
     official = [(model["checkpoint"], Path(model["path"])) for model in models if "checkpoint" in model]

@@ -16,7 +16,7 @@ from ..._base.machine.cuda import hide_unusable
 from ..._base.machine.gpu_driver import gpu_memory, visible_gpus
 from ..._base.machine.number_formats import check_precision
 from ..._base.machine.system import as_typed
-from ..._config.model_locations import check_place, hub_repository, model_places, named_models
+from ..._config.model_locations import check_place, hub_repository, model_places, named_file, named_models
 from ..._config.schema import Config
 from ..._config.sharding import FITTED
 from ..._models.families.official_grid import check_steps
@@ -174,6 +174,8 @@ def _model(config: Config, place: tuple, names: Sequence[str], cache: Path, comm
         again = _fetch_again(error.where, _records(config, key, names)[0], command)
         remedy = again if hub_repository(path) else config["obtain"].get(path, error.hint)
         return Need("Models", name, "missing", in_words(error), remedy)
+    if alone := named_file(path, variant):
+        return Need("Models", f"{alone} ({', '.join(names)})", "here", file_size(str(alone)))
     if folder and not lacking:
         bytes_here = sum(file.stat().st_size for file in folder.rglob("*") if file.is_file())
         beside = f"; {told}" if (told := loose_notice(named_models(config)[names[0]])) and key == "revision" else ""
