@@ -44,6 +44,8 @@ def change(config, path, value):
         ("models/reference-text/corpus", "webvid", ["'webvid'", "models.reference-text.corpus"]),
         ("content/threshold", 1.5, ["<= 1", "1.5", "content.threshold"]),
         ("motion/threshold", -0.1, [">= 0", "motion.threshold"]),
+        ("content/metric", "mine", ["content.metric", "A plugin that adds a metric must be installed"]),
+        ("motion/metric", "cofs2", ["did you mean 'cofs'", "A plugin that adds a metric must be installed"]),
         ("motion/cosine", "pixels", ["did you mean 'pixel'", "motion.cosine"]),
         ("motion/k", 0, [">= 1", "motion.k"]),
         ("motion/k", 8, ["frames > motion.k", "corpora.default.frames"]),

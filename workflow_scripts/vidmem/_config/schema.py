@@ -104,6 +104,8 @@ def explain_violation(error: ValidationError) -> VidmemError:
     if error.validator == "enum" and isinstance(error.instance, str):
         near = difflib.get_close_matches(error.instance, [str(value) for value in error.validator_value], n=1)
         hint = f"did you mean {near[0]!r}?" if near else hint
+        if isinstance(error.schema, dict) and str(error.schema.get("names")).endswith("_metrics"):
+            hint += " A plugin that adds a metric must be installed in vidmem's environment."
     if (
         error.validator == "type"
         and isinstance(error.instance, str)
