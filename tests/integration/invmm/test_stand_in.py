@@ -94,3 +94,13 @@ def test_a_model_that_needs_its_own_sampler_is_inconclusive(monkeypatch):
     assert "inconclusive" in str(result).splitlines()[0]
     assert "DDIMScheduler in place of the model's own sampler" in result.html.replace("&#39;", "'")
     assert result.summary["settings"]["sampler"] == "DDIMScheduler"
+
+
+def test_a_wrapped_network_gets_no_advice_on_its_shape_and_names_its_stand_in_once(monkeypatch, capsys):
+    monkeypatch.setattr(call, "user_weights", lambda *given: __file__)
+    monkeypatch.setattr(call, "load_describer", lambda *given: describe)
+    model = vidmem.wrap(lambda x, t: THREE + 0 * x, SHAPE, betas=BETAS, prediction="sample")
+    result = vidmem.invert({"3": digit("3")}, model, max_steps=1, steps=5)
+    printed = capsys.readouterr().err + str(result)
+    assert "--size" not in printed
+    assert printed.count("in place of the model's own sampler") == 1

@@ -37,6 +37,7 @@ from ..._models.modular.classic_form import classic_view
 from ..._models.named_function import call_function, split_name
 from ..._models.networks.precision import networks_of, swaps_weights
 from ..._models.signatures import call_of
+from ..._models.wrapping.pipelines import WrappedPipeline
 from ..._video.frames import fit_frames
 from ..._weights.fetch import user_weights
 from ..._weights.pinned import origin_of, weights_hash
@@ -102,7 +103,8 @@ class Prepared:
         lines = [
             f"{self.label}: {some(count, 'item')} of {frames} at {height}x{width}, in at most {settings.plan.steps} steps each."
         ]
-        if not (self.options.size and (self.options.frames or settings.inversion["frames"] == 1)):
+        is_stated = self.options.size and (self.options.frames or settings.inversion["frames"] == 1)
+        if not is_stated and not isinstance(self.pipeline, WrappedPipeline):  # `wrap` fixes the shape
             lines.append("If your training had another size or length, give it with --size and --frames.")
         return [*lines, *(line for cost in costs for line in cost.lines(count)), *settings.notes]
 
@@ -244,7 +246,9 @@ def run(prepared: Prepared, folder: Path) -> InversionResult:
         sampler = store.sampler_of(inverter, _targets(inverter, settings))
         notes = [*settings.notes, *[earlier_test_note(folder / "inversions")] * (inverter.plan != settings.plan)]
         if options.progress:
-            for line in (*notes[len(settings.notes) :], *sampler_lines(sampler._asdict())):
+            # The answer names every stand-in. Only one that draws differently is a reason to stop before the work.
+            warned = [] if sampler.is_alike else sampler_lines(sampler._asdict())
+            for line in (*notes[len(settings.notes) :], *warned):
                 print(line, file=sys.stderr)
         found = list(_inverted(inverter, settings, store, sampler.is_alike, options.progress))
     about = _about(prepared.label, digest, settings, inverter, options.seed)

@@ -9,7 +9,7 @@ Special cases:
       models (`plan.monitor`).
     * The preset `general` halves its weight at every test after the first, because so few steps seldom reach a stall. Stable
       Diffusion's safety checker is off in its tests.
-    * With `plan.prior_check`, an item that ordinary noise generates scores 0 after one test.
+    * With `plan.prior_check`, the first test draws ordinary noise. An item scores 0 if all its samples pass.
     * With `plan.refine`, the lowest passing score counts, because the first success depends on the timing of the tests and on
       Adam's random steps.
     * The preset `fast` gives up an item if no sample reaches a similarity of 0.3 within a quarter of the steps. All other

@@ -190,7 +190,7 @@ INVERT_TABLE = Layout(
 _COUNTS = {
     "inverted, skipped": "Numbers of items that were inverted, and that were not.",
     "replicated": "Number of replicated items.",
-    "replicated_from_prior": "Items that ordinary noise already replicates. Their score is 0.",
+    "replicated_from_prior": "Items that all samples of a test from ordinary noise replicate. Their score is 0.",
     "out_of_reach": "Items that were not replicated, and whose `autoencoder_similarity` is below the threshold.",
     "median_score": "Median score of the replicated items.",
 }
