@@ -7,7 +7,7 @@ import pytest
 import yaml
 
 from vidmem._config.schema import load_schema
-from vidmem._reference.configuration import EXPERT, SHARED, USUAL, page_of, reference_pages, schema_keys
+from vidmem._reference.configuration import EXPERT, PRESETS, SHARED, USUAL, page_of, reference_pages, schema_keys
 from vidmem._workflow.registries import registered_names
 from workflow_helpers import ROOT
 
@@ -83,6 +83,12 @@ def test_a_key_that_must_be_given_is_a_usual_one(keys):
 def test_the_usual_page_names_the_records_of_registries():
     names = registered_names() | {"content_metrics": ["gsscd", "a_new_metric"]}
     assert "| `gsscd`, `a_new_metric` |" in reference_pages(load_schema(SCHEMA, names))[USUAL]
+
+
+def test_the_presets_of_inversions_have_their_values(schema):
+    lines = reference_pages(schema)[PRESETS].splitlines()
+    head, batch = (next(line for line in lines if line.startswith(start)) for start in ("| key | `ddpm`", "| `batch`"))
+    assert dict(zip(head.split(" | "), batch.split(" | "), strict=True))["`ddpm`"] == "`32`"
 
 
 def test_sections_join_the_schema_in_the_order_it_states(tmp_path):

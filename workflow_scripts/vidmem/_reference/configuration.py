@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import json
+import math
 import re
 from collections.abc import Collection, Iterator
 from fnmatch import fnmatchcase
 from typing import Any, NamedTuple
 
 from .._config.schema import Config, load_schema, resolve
+from .._invmm.method.plans import PRESETS as PLANS
 from .._workflow.registries import registered_names
 from .pages import REPOSITORY, page, table
 
@@ -41,7 +43,10 @@ paper's preset, within the sections that the preset covers. Empty cells have the
 {values}
 
 The tables below list the hyperparameters, with the values of `standard`. Change them only to study a method.
-Each [inversion](methods/inversion.md) has its own `preset`, which sets its `plan`.
+Each [inversion](methods/inversion.md#presets) has its own `preset`, which sets [its `plan`](#inversions) as follows.
+`vidmem invert` takes `general`. A `stall` of `inf` halves the weight at every test after the first.
+
+{plans}
 """,
 }
 NOTATION = """
@@ -110,7 +115,7 @@ def reference_pages(schema: Config) -> dict[str, str]:
     keys = schema_keys(schema)
     heads = {USUAL: HEADS[USUAL] + NOTATION, EXPERT: HEADS[EXPERT]}
     if preset := schema["properties"].get("preset", {}):
-        heads[PRESETS] = HEADS[PRESETS].format(values=_preset_table(preset["presets"], keys))
+        heads[PRESETS] = HEADS[PRESETS].format(values=_preset_table(preset["presets"], keys), plans=_plan_table(keys))
     pages = {}
     for name, head in heads.items():
         chosen = _chosen(keys, name, preset.get("constants", ()))
@@ -135,6 +140,19 @@ def _preset_table(presets: Config, keys: list[Key]) -> str:
         if any(cells):
             rows.append([_code(key.path), _code(key.schema["default"]), *cells[1:]])
     return table(["key", *map(_code, presets)], rows)
+
+
+def _plan_table(keys: list[Key]) -> str:
+    """A row for each key of an inversion's plan that the presets of inversions set, with a column for each preset."""
+    plans = [vars(plan) | vars(plan.weights) | vars(plan.acceptance) for plan in PLANS.values()]
+    prefix = "inversions.<name>.plan."
+    names = [key.path.removeprefix(prefix) for key in keys if key.path.startswith(prefix)]
+    rows = [
+        [_code(name), *(_code("inf" if plan[name] == math.inf else plan[name]) for plan in plans)]
+        for name in names
+        if name in plans[0]
+    ]
+    return table(["key", *map(_code, PLANS)], rows)
 
 
 def _chosen(keys: list[Key], name: str, constants: Collection[str]) -> list[Key]:
