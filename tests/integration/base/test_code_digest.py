@@ -5,7 +5,8 @@ import re
 
 import pytest
 
-from vidmem._base.code_digest import digest_script, imported_modules, relative_imports, script_modules
+from syntax import nodes_of
+from vidmem._base.code_digest import digest_script, imported_modules, packages_named_in, relative_imports, script_modules
 from vidmem._models.families.records import family_modules
 
 
@@ -104,7 +105,7 @@ def test_the_imports_of_every_module_are_those_that_a_parser_finds(root):
     assert len(modules) > 100
     for module in modules:
         named = set()
-        for node in ast.walk(ast.parse((library / f"{module}.py").read_bytes())):
+        for node in nodes_of(library / f"{module}.py"):
             if isinstance(node, ast.ImportFrom) and node.level:
                 base = (library / module).parents[node.level - 1].joinpath(*(node.module or "").split("."))
                 named |= {base, *(base / alias.name for alias in node.names)}
@@ -112,12 +113,21 @@ def test_the_imports_of_every_module_are_those_that_a_parser_finds(root):
         assert set(relative_imports(library, module.as_posix())) == expected
 
 
+def test_the_packages_of_every_file_are_those_that_a_parser_finds(root):
+    for path in (root / "workflow_scripts").rglob("*.py"):
+        nodes = nodes_of(path)
+        named = [alias.name for node in nodes if isinstance(node, ast.Import) for alias in node.names]
+        named += [node.module for node in nodes if isinstance(node, ast.ImportFrom) and not node.level]
+        differing = packages_named_in(path) ^ {name.partition(".")[0] for name in named}
+        assert differing <= {"vidmem"}, path  # a program in a string may import the library
+
+
 def test_the_imports_of_every_script_are_those_that_a_parser_finds(root):
     scripts = root / "workflow_scripts"
     names = [path.stem for path in scripts.glob("*.py")]
     assert len(names) > 35
     for name in names:
-        nodes = list(ast.walk(ast.parse((scripts / f"{name}.py").read_bytes())))
+        nodes = nodes_of(scripts / f"{name}.py")
         froms = [node for node in nodes if isinstance(node, ast.ImportFrom) and node.module]
         named = {f"{node.module}.{alias.name}" for node in froms for alias in node.names} | {node.module for node in froms}
         named |= {alias.name for node in nodes if isinstance(node, ast.Import) for alias in node.names}

@@ -5,7 +5,6 @@ This module uses the standard library only, because the workflow computes the di
 
 from __future__ import annotations
 
-import ast
 import hashlib
 import itertools
 import os
@@ -25,6 +24,8 @@ RELATIVE = re.compile(r"^[ \t]*from (\.+)([\w.]*) import (\([^)]*\)|.+)", re.M)
 parse them whole took longer than the rest of the plan."""
 ABSOLUTE = re.compile(r"^[ \t]*from vidmem\.([\w.]+) import (\([^)]*\)|.+)", re.M)
 """An import of a script from the library: its module and what it names."""
+PACKAGE = re.compile(r"^ *(?:import (\w+)[\w.]*(?: as \w+)?(?:  #.*)?$|from (\w+)[\w.]* import )", re.M)
+"""An import by a full name: its top-level package. A test compares all three patterns with Python's parser."""
 PLANNED = "as planned"
 """Stands for a digest in the process of a job on a cluster: only the main process computes digests."""
 
@@ -136,18 +137,10 @@ def imported_packages(scripts: Path) -> set[str]:
     """
     files = [*scripts.glob("*.py"), *library_of(scripts).glob("**/*.py")]
     own = {"vidmem", *(path.stem for path in scripts.glob("*.py"))}
-    named = {name.partition(".")[0] for path in files for name in _absolute_imports(path)}
+    named = {name for path in files for name in packages_named_in(path)}
     return named - own - set(sys.stdlib_module_names)
 
 
-@cache
-def _absolute_imports(path: Path) -> tuple[str, ...]:
-    """Modules that a file imports by their full name, also inside functions; `from a import b` gives a and a.b."""
-    nodes = list(ast.walk(ast.parse(path.read_bytes())))
-    plain = [alias.name for node in nodes if isinstance(node, ast.Import) for alias in node.names]
-    listed = [node for node in nodes if isinstance(node, ast.ImportFrom) and node.module and not node.level]
-    return (
-        *plain,
-        *(str(node.module) for node in listed),
-        *(f"{node.module}.{alias.name}" for node in listed for alias in node.names),
-    )
+def packages_named_in(path: Path) -> set[str]:
+    """Top-level packages that a file of this project imports by their full name, also inside functions."""
+    return {plain or origin for plain, origin in PACKAGE.findall(path.read_text(encoding="utf-8"))}
