@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import atexit
 import gc
 import os
 import shutil
@@ -19,9 +20,8 @@ import numpy as np
 import pytest
 from filelock import FileLock
 
-from forked_snakemake import FORKS, LIBRARIES, Ended, snakemake
+from forked_snakemake import Ended, snakemake
 from vidmem._base.machine.allocation import keep_freed_memory
-from vidmem._workflow import script_forks
 from workflow_helpers import SMOKE
 
 pytest_plugins = ["ci_groups", "library_fixtures"]
@@ -29,7 +29,6 @@ pytest_plugins = ["ci_groups", "library_fixtures"]
 ROOT = Path(__file__).resolve().parents[1]
 os.environ["VIDMEM_CACHE"] = "off"  # else a test could pass on what another one has computed
 
-FORKS.set_forkserver_preload([*LIBRARIES, *script_forks.LIBRARIES, *script_forks.NETWORKS])
 keep_freed_memory(os.environ)  # for the processes of pytest-xdist and of forked_snakemake, which start after this one
 
 
@@ -45,7 +44,17 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 def pytest_collection_finish() -> None:
     """Let the collector look at what the tests make, and never again at the libraries."""
     gc.freeze()
+    gc.set_threshold(20_000)  # as in the jobs: tables and figures are made of many small objects that stay
     gc.enable()
+    atexit.register(gc.unfreeze)  # else triton reports its objects as leaks
+
+
+@pytest.fixture(scope="module", autouse=True)
+def cheap_collections():
+    """What outlasts a file of tests is mostly modules and caches. Later collections need not visit them."""
+    yield
+    gc.collect()
+    gc.freeze()
 
 
 @pytest.fixture
@@ -133,13 +142,22 @@ PARTS = (
 )
 
 
+def copy_folder(source: Path, target: Path) -> None:
+    """Copy a folder of the project with its dates, and link to what Python has compiled there.
+
+    Python checks a compiled file against the size and date of its source, so an edit of the copy never reaches the clone.
+    """
+    shutil.copytree(source, target, ignore=shutil.ignore_patterns("__pycache__"))
+    for compiled in source.rglob("__pycache__"):
+        (target / compiled.relative_to(source)).symlink_to(compiled)
+
+
 def copy_project(root: Path, folder: Path, weights: Path) -> Path:
     for part in PARTS:
         source, target = root / part, folder / part
         target.parent.mkdir(parents=True, exist_ok=True)
         if source.is_dir():
-            # With what Python has compiled, but without what it is writing.
-            shutil.copytree(source, target, ignore=shutil.ignore_patterns("*.pyc.*"))
+            copy_folder(source, target)
         else:
             shutil.copy(source, target)
     (folder / "results").mkdir(exist_ok=True)

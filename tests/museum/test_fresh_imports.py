@@ -6,16 +6,21 @@ import sys
 
 import pytest
 
-from forked_snakemake import FORKS
+from forked_snakemake import forget_library, forks
 from own_checkpoints import SAVERS, save_tiny
 from vidmem.models.families.records import FAMILIES
 
 TODAY, FORMER = "vidmem.models.families.", "vidmem.models."
 
 
+def run_anew(code: str) -> None:
+    forget_library()
+    exec(code, {})
+
+
 def succeeds(code: str) -> bool:
     """Whether code runs to its end in a process that has only the libraries of others."""
-    process = FORKS.Process(target=exec, args=(code, {}))
+    process = forks().Process(target=run_anew, args=(code,))
     process.start()
     process.join()
     return process.exitcode == 0

@@ -7,7 +7,6 @@ All forks have one order of the elements of sets. The jobs of tests/slurm have o
 from __future__ import annotations
 
 import atexit
-import gc
 import itertools
 import multiprocessing
 import os
@@ -16,9 +15,13 @@ import socket
 import sys
 import tempfile
 from collections.abc import Callable, Mapping, Sequence
+from functools import cache
+from multiprocessing import forkserver
+from multiprocessing.context import ForkServerContext
 from multiprocessing.process import BaseProcess
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
+from unittest.mock import patch
 
 import cv2
 import psutil
@@ -26,14 +29,22 @@ import psutil
 if TYPE_CHECKING:
     from vidmem._workflow.script_forks import ScriptForks
 
-LIBRARIES = [
-    "snakemake.cli", "snakemake.executors.local", "snakemake.report.html_reporter", "snakemake.storage", "jsonschema", "yte",
-    "skimage.metrics", "onnxruntime", "smart_open", "pulp", "pillow_heif", "PIL.PdfImagePlugin",
-]  # fmt: skip
-"""What a run loads, besides the libraries of the scripts."""
+ROOT = Path(__file__).resolve().parents[2]
+LIBRARY = ROOT / "workflow_scripts/vidmem"
+SUPPORT = Path(__file__).resolve().parent
 LIMIT_S = 1800
 """Seconds after which a run is taken for dead."""
-FORKS = multiprocessing.get_context("forkserver")
+
+
+@cache
+def forks() -> ForkServerContext:
+    """The context whose processes are forks of a server that has imported `preloaded`."""
+    context = multiprocessing.get_context("forkserver")
+    context.set_forkserver_preload(["preloaded"])
+    paths = [str(LIBRARY.parent), str(SUPPORT), *filter(None, [os.environ.get("PYTHONPATH")])]
+    with patch.dict(os.environ, PYTHONPATH=os.pathsep.join(paths)):  # before Python 3.12.8 the server ignores sys.path
+        forkserver.ensure_running()
+    return context
 
 
 class Ended(NamedTuple):
@@ -63,11 +74,41 @@ def forks_of_this(of: type[ScriptForks], library: Path, environment: Mapping[str
     return of(ours, psutil.Process(number))
 
 
+def forget_library() -> None:
+    """Let this fork import vidmem anew."""
+    for name in [name for name in sys.modules if name.partition(".")[0] == "vidmem"]:
+        del sys.modules[name]
+    sys.meta_path[:] = [finder for finder in sys.meta_path if not type(finder).__module__.startswith("vidmem")]
+
+
+def sizes_and_dates(folder: Path | str) -> dict:
+    """Name -> size and modification time of each file in a folder, and the same for the folders in it."""
+    with os.scandir(folder) as entries:
+        return {
+            entry.name: sizes_and_dates(entry.path) if entry.is_dir() else (entry.stat().st_size, entry.stat().st_mtime_ns)
+            for entry in entries
+            if entry.name != "__pycache__"
+        }
+
+
+def use_library(library: Path) -> None:
+    """Let the preloaded library stand for an unchanged copy of it. A copy that a test has edited is imported anew."""
+    if library == LIBRARY or not library.is_dir():
+        return
+    if sizes_and_dates(library) != sizes_and_dates(LIBRARY):
+        forget_library()
+        return
+    for module in ("vidmem._base.logs", "vidmem._base.code_digest"):
+        sys.modules[module].library_of = lambda scripts: LIBRARY
+
+
 def enter(folder: str, project: Path | str, variables: dict[str, str], printed: tuple[str, str]) -> None:
     """Make this fork a process that was started in a folder, and that has the library of a project."""
-    gc.freeze()  # as in script_forks.serve
     cv2.setNumThreads(1)  # a script's fork would wait forever for threads that OpenCV has started here
-    sys.path.insert(0, f"{project}/workflow_scripts")
+    # pytest has added a hundred folders of tests, which every import and every search for a package would visit.
+    of_others = [path for path in sys.path if not Path(path).is_relative_to(ROOT / "tests")]
+    sys.path[:] = [f"{project}/workflow_scripts", str(SUPPORT), *dict.fromkeys(of_others)]
+    use_library(Path(project, "workflow_scripts/vidmem"))
     os.setsid()  # its scripts are killed with it, and nothing else is
     os.chdir(folder)
     os.environ.clear()
@@ -120,7 +161,7 @@ def fork_snakemake(call: list[str], environment: Mapping[str, str], stdout: int 
 
 def run_command(folder: str, words: list[str], variables: dict[str, str], printed: tuple[str, str]) -> None:
     """Be the command vidmem of this clone, as if it had been started in the folder."""
-    enter(folder, Path(__file__).resolve().parents[2], variables, printed)
+    enter(folder, ROOT, variables, printed)
     from vidmem._cli import command
 
     sys.argv = ["vidmem", *map(str, words)]
@@ -130,7 +171,7 @@ def run_command(folder: str, words: list[str], variables: dict[str, str], printe
 
 def start(main: Callable, folder: Path, arguments: Sequence[str], out: Path, error: Path, environment: dict) -> BaseProcess:
     variables = {name: value for name, value in os.environ.items() if name != "SLURM_CONF"} | environment
-    process = FORKS.Process(target=main, args=(str(folder), list(arguments), variables, (str(out), str(error))))
+    process = forks().Process(target=main, args=(str(folder), list(arguments), variables, (str(out), str(error))))
     process.start()
     return process
 

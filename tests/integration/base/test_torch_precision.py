@@ -7,7 +7,7 @@ import numpy as np
 import pytest
 import torch
 
-from forked_snakemake import FORKS
+from forked_snakemake import forks
 
 BACKENDS = torch.backends
 OPERATIONS = (BACKENDS.cuda.matmul, BACKENDS.cudnn.conv, BACKENDS.mkldnn.matmul)
@@ -55,7 +55,7 @@ def search_in(program):
 
 @pytest.mark.parametrize("program", PROGRAMS)
 def test_products_are_exact_and_the_settings_stay(program):
-    with ProcessPoolExecutor(1, FORKS) as process:
+    with ProcessPoolExecutor(1, forks()) as process:
         before, during, after = process.submit(search_in, program).result()
     assert during == {"ieee", False}
     assert after == before
