@@ -10,6 +10,7 @@ from pathlib import Path
 from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
 
+from syntax import nodes_of, tree_of
 from workflow_helpers import ROOT
 
 SCRIPTS = ROOT / "workflow_scripts"
@@ -29,8 +30,8 @@ def at_once(nodes):
 @cache
 def loads(path: Path, later: bool = False) -> frozenset[str]:
     """Packages that a file loads at once, itself or through the library; with `later`, also in its own functions."""
-    found, tree = set[str](), ast.parse(path.read_bytes())
-    imports = (node for node in ast.walk(tree) if isinstance(node, ast.Import | ast.ImportFrom))
+    found, tree = set[str](), tree_of(path)
+    imports = (node for node in nodes_of(path) if isinstance(node, ast.Import | ast.ImportFrom))
     for node in imports if later else at_once(tree.body):
         if isinstance(node, ast.Import):
             found |= {alias.name for alias in node.names}

@@ -75,8 +75,9 @@ def stored_verdicts(root):
 
 
 def test_the_stored_verdicts_of_releases_fit_the_schema_and_keep_their_matches(stored_verdicts):
+    validator = Draft202012Validator(verdict_schema())
     for verdict in stored_verdicts:
-        Draft202012Validator(verdict_schema()).validate(verdict)
+        validator.validate(verdict)
         for stored in (match for model in verdict["models"].values() for match in model["content"]["worst"]):
             assert stored.items() <= Match.from_verdict(stored).to_verdict().items()
 

@@ -10,6 +10,8 @@ from pathlib import Path
 
 import pytest
 
+from syntax import nodes_of
+
 OF_OTHER_LIBRARIES = {"_replace"}
 """A method of named tuples, whose name the library happens to define, too."""
 OF_PYTHON = {"_replace", "_asdict", "_fields", "_make", "_exit"}
@@ -70,10 +72,6 @@ def used_names(nodes: list[ast.AST]) -> set[str]:
     """Attributes and imported names."""
     attributes = {node.attr for node in nodes if isinstance(node, ast.Attribute)}
     return attributes | {node.name for node in nodes if isinstance(node, ast.alias)}
-
-
-def nodes_of(path: Path) -> list[ast.AST]:
-    return list(ast.walk(ast.parse(path.read_text(encoding="utf-8"))))
 
 
 def modules_in(folder: Path) -> list[Path]:

@@ -13,6 +13,8 @@ from functools import cache
 from importlib.util import resolve_name
 from pathlib import Path
 
+from syntax import tree_of
+
 Place = tuple[str, str]
 """A module, and a name in it; '' for the code that runs when it is imported."""
 
@@ -46,7 +48,7 @@ def _uses(folder: Path, module: str) -> dict[str, set[Place]]:
     package = ".".join(file.parent.relative_to(folder).parts)
     uses = defaultdict(set)
     uses[""] = {(package, "")} if package else set()
-    for statement in ast.parse(file.read_text(encoding="utf-8")).body:
+    for statement in tree_of(file).body:
         owner = _defined_name(statement)
         for node in _running_nodes(statement):
             if isinstance(node, ast.Name):

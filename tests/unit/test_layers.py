@@ -12,6 +12,7 @@ from pathlib import Path
 
 import pytest
 
+from syntax import nodes_of
 from vidmem._base.code_digest import imported_modules, script_modules
 
 LAYERS = (
@@ -62,7 +63,7 @@ def arrows_of(library: Path) -> set[tuple[str, str]]:
     """Pairs of a module and a module that it imports, anywhere in it."""
     modules, found = modules_of(library), set()
     for module, path in modules.items():
-        for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
+        for node in nodes_of(path):
             if isinstance(node, ast.ImportFrom) and node.level:
                 base = path.parent.joinpath(*[".."] * (node.level - 1), *(node.module or "").split(".")).resolve()
                 for place in (base, *(base / alias.name for alias in node.names)):
@@ -140,7 +141,7 @@ def test_no_rule_depends_on_the_generator_of_the_manual(root):
 def test_the_library_imports_itself_by_relative_names(root):
     """Else an installed copy would answer for a module of the checkout, and the tests above would not see the arrow."""
     for path in modules_of(root / "workflow_scripts/vidmem").values():
-        for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
+        for node in nodes_of(path):
             names = [node.module] if isinstance(node, ast.ImportFrom) and not node.level else []
             names += [alias.name for alias in node.names] if isinstance(node, ast.Import) else []
             assert not [name for name in names if name.partition(".")[0] == "vidmem"], path
@@ -194,7 +195,7 @@ def test_what_benchmarks_take_from_the_library_is_there(root):
     """Benchmarks run by hand: a name that is gone would be noticed when somebody needs the number."""
     library, missing = root / "workflow_scripts/vidmem", []
     for path in (root / "benchmarks").glob("*.py"):
-        for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
+        for node in nodes_of(path):
             if isinstance(node, ast.ImportFrom) and (node.module or "").startswith("vidmem."):
                 place = library.joinpath(*node.module.split(".")[1:])
                 missing += [f"{path.name}: {node.module}.{one.name}" for one in node.names if not has(place, one.name)]

@@ -134,5 +134,5 @@ def test_something_reads_every_key(keys):
     named = {"tiling", "slicing"}
     leaves = {Path(key.path).name.split(".")[-1].replace("[]", "") for key in keys if key.leaf} - named
     assert len(leaves) > 100
-    reads = {leaf: rf"[\"']{leaf}[\"']|\.{leaf}\b|^    {leaf}: " for leaf in sorted(leaves)}
-    assert [leaf for leaf, pattern in reads.items() if not re.search(pattern, code, re.MULTILINE)] == []
+    reads = (r"[\"']([\w-]+)(?=[\"'])", r"\.(\w+)", r"\n    (\w+): ")
+    assert leaves - {name for pattern in reads for name in re.findall(pattern, code)} == set()

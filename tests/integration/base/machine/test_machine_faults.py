@@ -13,6 +13,7 @@ import numpy as np
 import pytest
 import torch
 
+from syntax import nodes_of
 from vidmem._base.machine import faults
 from vidmem._base.machine.faults import MachineError, fault_of, suppress_file_faults, with_patience
 from vidmem._base.machine.threads import in_order
@@ -146,7 +147,7 @@ def test_whatever_catches_errors_of_footage_asks_about_the_machine(root):
         assert paths, package
         for path in paths:
             name = path.relative_to(library).as_posix()
-            for node in ast.walk(ast.parse(path.read_bytes())) if name not in RECORD_NOTHING else ():
+            for node in nodes_of(path) if name not in RECORD_NOTHING else ():
                 if isinstance(node, ast.ExceptHandler) and BROAD.search(ast.unparse(node.type)):
                     unchecked += [] if CHECKS.search(ast.unparse(node)) else [f"{name}:{node.lineno}"]
                 if (
