@@ -116,6 +116,18 @@ def test_a_learned_word_is_one_token(reference, tmp_path):
     assert torch.equal(pipeline.text_encoder.get_input_embeddings().weight[token], learned)
 
 
+def test_a_word_in_the_format_before_torch_1_6_is_learned(reference, tmp_path):
+    learned, file = torch.arange(reference().text_encoder.config.hidden_size).float(), tmp_path / "learned_embeds.bin"
+    words = [{"path": str(tmp_path), "revision": None, "weight_name": file.name, "word": None}]
+    torch.save({"<thing>": learned}, file, _use_new_zipfile_serialization=False)
+    pipeline = reference(words=words)
+    token = pipeline.tokenizer.convert_tokens_to_ids("<thing>")
+    assert torch.equal(pipeline.text_encoder.get_input_embeddings().weight[token], learned)
+    for content, found in (({"<thing>": print}, "holds code"), ([learned], "a list without names")):
+        torch.save(content, file, _use_new_zipfile_serialization=False)
+        refused(lambda: reference(words=words), "a word of a textual inversion", found, str(file))
+
+
 def test_bare_weights_replace_those_of_the_network(reference, root, tmp_path):
     trained = {name: value + 1 for name, value in load_file(root / "reference_models/text-to-image/unet" / FILE).items()}
     save_file(trained, tmp_path / "model.safetensors", {"format": "pt"})

@@ -6,6 +6,10 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+import torch
+
+from .._weights.loading import is_legacy, naming_bad_weights
+from .._weights.torch_files import read_saved
 from ..errors import VidmemError
 from .networks.strict_loading import load_whole
 from .saved_files import find_model, hub_cache, part_files
@@ -36,4 +40,9 @@ def learn_word(pipeline: diffusers.DiffusionPipeline, file: Path, word: str | No
     if not hasattr(pipeline, "load_textual_inversion") or getattr(pipeline, "text_encoder_2", None) is not None:
         raise VidmemError("a pipeline that learns words with one text encoder", type(pipeline).__name__, str(file))
     options = {"token": word} if word else {}
-    load_whole(lambda path: pipeline.load_textual_inversion(path, **options), file, "a word of a textual inversion")
+    expected = "a word of a textual inversion"
+    with naming_bad_weights(file, expected, "fetch or copy the file again, or save its tensors as safetensors"):
+        held = read_saved(file) if is_legacy(file) else None  # diffusers would give the old format to torch.load
+    if not isinstance(held, dict | torch.Tensor | None):  # diffusers would take a text for a path or a repository
+        raise VidmemError(expected, f"a {type(held).__name__} without names", str(file))
+    load_whole(lambda path: pipeline.load_textual_inversion(path if held is None else held, **options), file, expected)

@@ -63,20 +63,22 @@ def load_state(network: torch.nn.Module, path: Path, name: str) -> None:
     Raises:
         WeightsError: the file has another format, is damaged, or has tensors of other names or shapes.
     """
-    import torch
     from safetensors.torch import load_file
+
+    from .torch_files import read_saved
 
     hint = replacement_hint(name)
     with naming_bad_weights(path, f"a state dict of {name}, as safetensors or from torch.save", hint):
-        head = _head(path)
-        if head.startswith(ZIP) or LEGACY_TORCH in head:
-            state = torch.load(path, map_location="cpu", weights_only=True)
-        else:
-            state = load_file(path)
+        state = read_saved(path) if _head(path).startswith(ZIP) or is_legacy(path) else load_file(path)
         if difference := _difference(state, network.state_dict()):
             hint = f"the authors' checkpoints have other names, and flow.estimator must name the same network; {hint}"
             raise WeightsError(f"the tensors of torchvision's {name}", difference, str(path), hint)
         network.load_state_dict(state)
+
+
+def is_legacy(path: Path) -> bool:
+    """Whether a file has the format of torch.save before torch 1.6."""
+    return LEGACY_TORCH in _head(path)
 
 
 def _difference(state: object, wanted: Mapping[str, torch.Tensor]) -> str:

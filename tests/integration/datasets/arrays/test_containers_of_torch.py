@@ -134,7 +134,10 @@ def test_files_of_scipy_and_joblib_are_named(tmp_path):
 def test_the_libraries_load_what_the_writers_of_the_tests_write():
     arrays = {"x": IMAGES.numpy(), "half": files.Tensor(IMAGES.bfloat16().float().numpy(), bfloat16=True, parameter=True)}
     variants = [{}, {"legacy": True}, {"byte_order": "big", "location": "cuda:0"}]
-    loaded = [torch.load(io.BytesIO(files.torch_bytes(arrays, **options)), "cpu") for options in variants]
+    # From 2.16, torch reads the legacy format only with code allowed. These bytes are the test's own.
+    loaded = [
+        torch.load(io.BytesIO(files.torch_bytes(arrays, **one)), "cpu", weights_only=not one.get("legacy")) for one in variants
+    ]
     for tensors in (*loaded, safetensors.torch.load(files.safetensors_bytes(arrays))):
         assert torch.equal(tensors["x"], IMAGES)
         assert torch.equal(tensors["half"], IMAGES.bfloat16())

@@ -248,12 +248,26 @@ def test_a_pickle_with_code_is_refused_and_not_run(tmp_path, capsys):
     assert "code of a checkpoint ran" not in capsys.readouterr().out
 
 
+def test_a_checkpoint_in_the_format_before_torch_1_6_is_read_unless_it_is_cut_or_has_code(tmp_path, capsys):
+    weights, file = random_weights(NAMES["ramvid"]), tmp_path / "model.ckpt"
+    torch.save({"state_dict": weights, "epoch": 3}, file, _use_new_zipfile_serialization=False)
+    torch.testing.assert_close(read_checkpoint(file, hash_file(file)), weights, rtol=0, atol=0)
+    file.write_bytes(file.read_bytes()[:-1])
+    with pytest.raises(VidmemError, match="tensors alone\nGot .*cut off"):
+        read_checkpoint(file, hash_file(file))
+    torch.save({"state_dict": weights, "other": Harmful()}, file, _use_new_zipfile_serialization=False)
+    with pytest.raises(VidmemError, match=r"tensors alone\nGot Unsupported global: GLOBAL builtins\.print\n"):
+        read_checkpoint(file, hash_file(file))
+    assert "code of a checkpoint ran" not in capsys.readouterr().out
+
+
 def pickled_as(module, name):
     """A class that pickles under another's name, as if that package were here."""
     return type(name, (), {"__module__": module, "__qualname__": name})
 
 
-def test_what_lightning_keeps_of_its_callbacks_is_no_obstacle_and_is_not_run(tmp_path, monkeypatch):
+@pytest.mark.parametrize("zipped", [True, False])
+def test_what_lightning_keeps_of_its_callbacks_is_no_obstacle_and_is_not_run(zipped, tmp_path, monkeypatch):
     """As in the official files of latent diffusion: the state of ModelCheckpoint, under its class."""
     module = "pytorch_lightning.callbacks.model_checkpoint"
     kind = pickled_as(module, "ModelCheckpoint")
@@ -261,7 +275,8 @@ def test_what_lightning_keeps_of_its_callbacks_is_no_obstacle_and_is_not_run(tmp
         monkeypatch.setitem(sys.modules, part, ModuleType(part))
     monkeypatch.setattr(sys.modules[module], "ModelCheckpoint", kind, raising=False)
     weights, file = {"a": torch.ones(2)}, tmp_path / "model.ckpt"
-    torch.save({"state_dict": weights, "callbacks": {kind: {"best_model_score": torch.zeros(1)}}, "epoch": 3}, file)
+    held = {"state_dict": weights, "callbacks": {kind: {"best_model_score": torch.zeros(1)}}, "epoch": 3}
+    torch.save(held, file, _use_new_zipfile_serialization=zipped)
     for part in ("pytorch_lightning", "pytorch_lightning.callbacks", module):
         monkeypatch.delitem(sys.modules, part)
     assert torch.equal(read_checkpoint(file, hash_file(file))["a"], weights["a"])

@@ -7,7 +7,6 @@ model that loads without an error would generate noise, and an audit of noise fi
 from __future__ import annotations
 
 import re
-import zipfile
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from inspect import signature
@@ -21,6 +20,7 @@ from ..._base.hashes import check_hash
 from ..._base.logs import LOGGER
 from ..._base.machine.faults import raise_if_machine_fault
 from ..._weights.loading import naming_bad_weights
+from ..._weights.torch_files import read_saved
 from ...errors import VidmemError
 
 
@@ -83,8 +83,7 @@ def read_checkpoint(path: Path, sha256: str) -> Weights:
         with naming_bad_weights(path, "a checkpoint as safetensors", "download it again, and state its new sha256"):
             return load_file(path)
     try:
-        with torch.serialization.safe_globals(TRAINERS):
-            held = torch.load(path, map_location="cpu", weights_only=True, mmap=zipfile.is_zipfile(path))
+        held = read_saved(path, TRAINERS, mmap=True)
     except (UnpicklingError, RuntimeError, EOFError) as error:
         raise_if_machine_fault(error)
         told = " ".join(str(error).split())
