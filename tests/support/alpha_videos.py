@@ -17,7 +17,7 @@ def cut_outs(count, opaque=0):
 def write_alpha(path, frames, codec="libvpx-vp9", key_frames=16, form="yuva420p", **metadata):
     path.parent.mkdir(parents=True, exist_ok=True)
     with av.open(str(path), "w") as file:
-        options = {"g": str(key_frames), "auto-alt-ref": "0", "crf": "4", "b": "2M", "cpu-used": "5"}
+        options = {"g": str(key_frames), "auto-alt-ref": "0", "crf": "4", "b": "2M", "cpu-used": "5", "threads": "1"}
         stream = file.add_stream(codec, 8, options=options)
         stream.width, stream.height, stream.pix_fmt = 64, 64, form
         stream.metadata.update(metadata)

@@ -6,6 +6,7 @@ import shutil
 import tempfile
 from pathlib import Path
 
+import numpy as np
 import pandas as pd
 import pytest
 
@@ -22,6 +23,13 @@ def small_scores(tmp_path_factory):
 
     clips, controls = small_corpus()
     return clips, controls, scored(tmp_path_factory.mktemp("small"), clips, controls)
+
+
+@pytest.fixture
+def without_flow(monkeypatch):
+    """For a scan of videos that is asked only about content. Optical flow, which costs a third of it, is 0."""
+    no_motion = lambda first, second: np.zeros((2, *first.shape[:2]), np.float32)  # noqa: E731
+    monkeypatch.setattr("vidmem._audit.extract.flow._load_dis", lambda: no_motion)
 
 
 @pytest.fixture

@@ -10,6 +10,11 @@ NAMES = ("astronaut", "coffee", "chelsea", "rocket", "camera", "coins", "immunoh
 
 
 @cache
+def _loaded(name):
+    whole = np.atleast_3d(getattr(skimage.data, name)())
+    return np.broadcast_to(whole, (*whole.shape[:2], 3)).copy()
+
+
+@cache
 def photograph(number, side=128):
-    whole = np.atleast_3d(getattr(skimage.data, NAMES[number])())
-    return cv2.resize(np.broadcast_to(whole, (*whole.shape[:2], 3)).copy(), (side, side), interpolation=cv2.INTER_AREA)
+    return cv2.resize(_loaded(NAMES[number]), (side, side), interpolation=cv2.INTER_AREA)

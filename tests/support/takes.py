@@ -1,6 +1,7 @@
 """Seeded takes before one fixed camera, which differ only in what moves; and the files that cameras and trainers write."""
 
 from dataclasses import replace
+from functools import cache
 
 import av
 import cv2
@@ -21,6 +22,7 @@ def _wandering(stream, count, frames_per_knot, size=()):
     return CubicSpline(knots, stream.normal(size=(len(knots), *size)))(np.arange(count))
 
 
+@cache
 def _near(x, y, radius):
     return np.exp(-((PIXELS - (x, y)) ** 2).sum(axis=2, keepdims=True) / (2 * radius**2))
 
@@ -29,6 +31,7 @@ def _bent(image, shifts):
     return cv2.remap(image, np.float32(PIXELS - shifts), None, cv2.INTER_CUBIC, borderMode=cv2.BORDER_REFLECT)
 
 
+@cache
 def sentence(seed, count=60):
     """A speaker, uint8 [count, SIDE, SIDE, 3]. She nods much alike in every take, and her lips say something else."""
     stream = np.random.default_rng(seed)
@@ -41,6 +44,7 @@ def sentence(seed, count=60):
     return np.stack(frames)
 
 
+@cache
 def repetition(seed, count=60):
     """An exercise, uint8 [count, SIDE, SIDE, 3]. A figure goes down and up alike in every take, its limbs a little off."""
     stream = np.random.default_rng(seed)

@@ -1,7 +1,7 @@
 """Folders as trainers leave them, made of photographs and of small drawn images."""
 
 import io
-from functools import cache
+from functools import cache, lru_cache
 
 import cv2
 import numpy as np
@@ -16,14 +16,23 @@ PHOTOGRAPHS = ("astronaut", "coffee", "chelsea", "rocket", "immunohistochemistry
 POINTER = b"version https://git-lfs.github.com/spec/v1\noid sha256:" + b"0" * 64 + b"\nsize 12345\n"
 
 
-@cache
 def photograph(number):
-    found = np.atleast_3d(getattr(skimage.data, PHOTOGRAPHS[number % len(PHOTOGRAPHS)])())
+    return _loaded(PHOTOGRAPHS[number % len(PHOTOGRAPHS)])
+
+
+@cache
+def _loaded(name):
+    found = np.atleast_3d(getattr(skimage.data, name)())
     return cv2.resize(np.broadcast_to(found, (*found.shape[:2], 3)).copy(), (256, 256), interpolation=cv2.INTER_AREA)
 
 
 def view(number, height=64, width=64):
     """A part of a photograph. Consecutive numbers show different photographs."""
+    return _view(number, height, width).copy()
+
+
+@lru_cache(256)
+def _view(number, height, width):
     top, left = np.random.default_rng(number).integers(0, 96, 2)
     return cv2.resize(photograph(number)[top : top + 160, left : left + 160], (width, height), interpolation=cv2.INTER_AREA)
 

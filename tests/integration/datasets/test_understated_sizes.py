@@ -17,7 +17,9 @@ from vidmem._base.lists.list_files import read_list
 from vidmem.errors import VidmemError
 
 METHODS = {"deflate": zipfile.ZIP_DEFLATED, "bzip2": zipfile.ZIP_BZIP2, "lzma": zipfile.ZIP_LZMA}
-HIDDEN_BYTES = 40_000_000
+HIDDEN_BYTES = 20_000_000
+MOST_BYTES = 10_000_000
+"""Room for the dictionary of LZMA, but not for what is hidden."""
 
 
 @contextmanager
@@ -63,7 +65,7 @@ def test_a_member_that_understates_is_damaged(tmp_path, method, name):
     file, member = name.split("/")
     data = saved(view(0)[None]) if file == "a.npz" else encoded(view(0))[:100]
     (tmp_path / file).write_bytes(zipped(method, (member, data), hidden=HIDDEN_BYTES, states=False))
-    with within(HIDDEN_BYTES / 4):
+    with within(MOST_BYTES):
         ((row, _),) = read_all(tmp_path, max_unpacked_gb=0.001).values()
     assert row["status"] == ("skipped" if member == "notes.dat" else "undecodable")
 
@@ -79,7 +81,7 @@ def test_a_member_that_understates_is_damaged(tmp_path, method, name):
 )
 def test_an_array_counts_with_all_that_it_unpacks_to(tmp_path, name, start, most_gb, words):
     (tmp_path / "a.npz").write_bytes(zipped("deflate", (name, start), hidden=HIDDEN_BYTES))
-    with within(HIDDEN_BYTES / 4):
+    with within(MOST_BYTES):
         assert words in listed(tmp_path, max_unpacked_gb=most_gb)["a.npz"].problem
 
 
@@ -95,5 +97,5 @@ def test_a_workbook_is_checked_before_it_is_unpacked(tmp_path, monkeypatch, meth
     path.write_bytes(zipped(method, *parts))
     assert [row for _, row in read_list(path, ["path"])] == [{"path": "a.png"}]
     path.write_bytes(zipped(method, *parts, hidden=HIDDEN_BYTES, states=states))
-    with within(HIDDEN_BYTES / 4), pytest.raises(VidmemError, match="convert it to CSV"):
+    with within(MOST_BYTES), pytest.raises(VidmemError, match="convert it to CSV"):
         list(read_list(path, ["path"]))

@@ -127,10 +127,11 @@ def test_frames_beyond_the_limit_are_not_decoded_wherever_they_begin(tmp_path, m
     for module in (container, reader):
         monkeypatch.setattr(module, "MAX_FRAME_PIXELS", 50_000)
     monkeypatch.setitem(container._DECODER_LIMIT, "max_pixels", "50000")
-    write(tmp_path / name, codec, (320, 320), form=form)
+    fast = {"threads": "1", "deadline": "realtime", "cpu-used": "8", "compression_level": "1"}  # each takes what it knows
+    write(tmp_path / name, codec, (320, 320), form=form, **fast)
     row, _ = read_all(tmp_path)[name]
     assert (row["status"], row["reason_code"]) == ("skipped", "too_large")
-    write(tmp_path / name, codec, (64, 64), (320, 320), form=form, count=60)
+    write(tmp_path / name, codec, (64, 64), (320, 320), form=form, count=60, **fast)
     row, frames = read_all(tmp_path, frames=120)[name]
     assert (row["status"], 55 < len(frames) <= 60, "too_large" in row["reason_code"]) == ("ok", True, True)
 

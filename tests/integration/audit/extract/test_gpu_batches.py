@@ -137,7 +137,7 @@ def paired(files, calls, tmp_path):
     describe = Describer(PRESET, files / "sscd.pt", device="cuda", batch=20)
     settings = Settings(whole=True, only_pairs=True, size=(64, 64), describe=describe, device="cuda", threads=3)
     listed = training_videos({"frames": 8, "size": [64, 64], "min_information": 0}, "own", list_corpus([source]), whole=True)
-    return settings, as_queries(extract(listed, settings), settings, tmp_path / "corpus-own", None)
+    return settings, as_queries(extract(listed, settings, ["content"]), settings, tmp_path / "corpus-own", None)
 
 
 def test_pairs_are_prepared_in_threads_and_share_batches(paired, calls, monkeypatch):

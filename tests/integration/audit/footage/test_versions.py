@@ -1,5 +1,7 @@
 """What two real files share, and which of them is the original. Thumbnails stand in for the network."""
 
+from functools import cache
+
 import av
 import cv2
 import numpy as np
@@ -16,11 +18,20 @@ from vidmem._audit.footage.shared_footage import shared_footage
 from vidmem._audit.footage.traits import links_on
 from vidmem._audit.footage.versions import compare_versions
 from vidmem._audit.sources.relations import link_between
+from vidmem._datasets.recent_frames import holding_frames
 from vidmem._datasets.recording import Recording, content_fingerprint
 
 PHOTOGRAPH = Image.fromarray(data.coffee()).resize((360, 240), Image.LANCZOS)
 
 
+@pytest.fixture(autouse=True)
+def held_frames():
+    """As in every step that compares videos, frames are decoded once."""
+    with holding_frames():
+        yield
+
+
+@cache
 def features(file):
     fps = 8 if file.suffix in (".mp4", ".gif") else 0
     about = {

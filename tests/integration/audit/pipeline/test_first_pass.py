@@ -50,13 +50,13 @@ def videos(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def full(weights):
-    return Settings(whole=True, size=(96, 96), describe=Describer("sscd-288", weights / "sscd_int8"))
+    return Settings(whole=True, size=(96, 96), describe=Describer("sscd-288", weights / "sscd_int8"), flow=Flow("dis", 128))
 
 
 @pytest.fixture(scope="module")
 def small(full, weights):
     describe = Describer("sscd-128", weights / "sscd_int8")
-    return replace(full, first_pass=True, describe=describe, describe_fully=full.describe, flow=Flow("dis-fast"))
+    return replace(full, first_pass=True, describe=describe, describe_fully=full.describe, flow=Flow("dis-fast", 128))
 
 
 def read(folder, settings, out):

@@ -16,7 +16,7 @@ from vidmem._audit.extract.descriptors import PRESETS, describer
 from vidmem._audit.pipeline import calibrate, search
 from vidmem._audit.pipeline.extract import extract
 from vidmem._audit.pipeline.listed_videos import training_videos
-from vidmem._audit.pipeline.records import Settings, Video
+from vidmem._audit.pipeline.records import Flow, Settings, Video
 from vidmem._audit.search.span_reader import SpanReader
 from vidmem._base.cache import Cache, Entry, using
 from vidmem._base.machine.threads import in_order
@@ -44,7 +44,8 @@ def listed(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def settings(weights):
-    return Settings(whole=True, size=(96, 96), describe=indexing.Describer("sscd-distilled-160", weights / "sscd_distilled"))
+    describe = indexing.Describer("sscd-distilled-160", weights / "sscd_distilled")
+    return Settings(whole=True, size=(96, 96), describe=describe, flow=Flow("dis", 128))
 
 
 @pytest.fixture

@@ -32,6 +32,11 @@ class Pixels:
         return np.array([np.resize(frame, 512) for frame in frames], np.float16).reshape(-1, 512)
 
 
+def change(first, second):
+    """Takes the place of DIS."""
+    return (np.float32(second) - first).transpose(2, 0, 1)[:2] / 50
+
+
 class Lab:
     """A list in the layout of WebVid, of which one file is missing and one is damaged. No feature cache is in use."""
 
@@ -97,6 +102,7 @@ def lab(tmp_path, monkeypatch):
         opened(video, file, *arguments, **keys)
 
     monkeypatch.setattr(Video, "__init__", counted)
+    monkeypatch.setattr("vidmem._audit.extract.flow._load_dis", lambda: change)
     return made
 
 

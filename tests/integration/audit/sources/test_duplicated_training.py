@@ -64,6 +64,7 @@ def test_a_sample_that_fails_only_at_its_rivals_is_named_for_review(scan, tmp_pa
     assert "For review" in str(result)
 
 
+@pytest.mark.usefixtures("without_flow")
 def test_cuts_are_versions_but_a_compilation_and_an_intro_join_nothing(scan, tmp_path):
     portrait, cup, intro = seconds("one", 0, 3), seconds("one", 3, 6), seconds("two", 0, 3)
     training = {

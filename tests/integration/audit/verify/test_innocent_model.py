@@ -55,6 +55,7 @@ def test_an_innocent_model_passes_and_planted_copies_decide(weights, tmp_path, d
 
 
 @pytest.mark.parametrize("draw", slow_except([takes.sentence, takes.repetition], takes.sentence))
+@pytest.mark.usefixtures("without_flow")
 def test_other_takes_of_one_scene_pass_and_their_copies_decide(weights, tmp_path, draw):
     for seed in range(N_TAKES):
         takes.write(tmp_path / f"training/take{seed}.mp4", draw(seed))

@@ -13,8 +13,16 @@ from vidmem._audit.footage.frame_by_frame import second_look
 from vidmem._audit.verify.copies import judge_pair
 from vidmem._audit.verify.pairs import Pair
 from vidmem._audit.verify.rivals import Rival
+from vidmem._datasets.recent_frames import holding_frames
 
 SCORE = 0.9
+
+
+@pytest.fixture(autouse=True)
+def held_frames():
+    """As in every step that compares videos, frames are decoded once."""
+    with holding_frames():
+        yield
 
 
 def judged(sample, source, rivals=(), seconds=(1, 1), look=second_look, score=SCORE):

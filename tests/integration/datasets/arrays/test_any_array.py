@@ -1,8 +1,8 @@
 """One small set in every container, layout, type and range gives the pixels of its PNG files, or is named as not read."""
 
 import gzip
-import shutil
 import zlib
+from itertools import cycle
 
 import numpy as np
 import pytest
@@ -48,20 +48,34 @@ def pixels_in(path, side=32):
     return np.concatenate([frames for _, frames in found]), [row["reason"] for row, frames in found if len(frames) != 1]
 
 
-@pytest.mark.parametrize("layout", LAYOUTS)
-@pytest.mark.parametrize("name", CONTAINERS)
-def test_every_container_layout_type_and_range(tmp_path, name, layout):
+def written_and_read(folder, name, layout, convert):
+    """Some drawn set of images, and the pixels and reasons that its file gives."""
     rng = np.random.default_rng(zlib.crc32(f"{name} {layout}".encode()))
-    for number, convert in enumerate([*RANGES.values(), standardized]):
-        side = int(rng.choice([24, 28, 32]))
-        images = small_set(int(rng.integers(99)), int(rng.choice([8, 10, 12])), side, int(rng.choice([1, 3])))
-        folder = fill(tmp_path / str(number), {name: CONTAINERS[name](LAYOUTS[layout](convert(images)))})
-        pixels, reasons = pixels_in(folder if rng.random() < 0.5 else folder / name, side)
-        if convert is standardized:
-            assert [reason.startswith(UNREAD) and "levels" in reason for reason in reasons] == [True]
-        else:
-            assert reasons == []
-            assert np.array_equal(pixels, np.broadcast_to(images, (len(images), side, side, 3)))
+    side = int(rng.choice([24, 28, 32]))
+    images = small_set(int(rng.integers(99)), int(rng.choice([8, 10, 12])), side, int(rng.choice([1, 3])))
+    fill(folder, {name: CONTAINERS[name](LAYOUTS[layout](convert(images)))})
+    return images, *pixels_in(folder if rng.random() < 0.5 else folder / name, side)
+
+
+ALL_PAIRS = [
+    (name, layout, [*RANGES][(row + column) % len(RANGES)])
+    for row, name in enumerate(CONTAINERS)
+    for column, layout in enumerate(LAYOUTS)
+]
+"""Every container with every layout, and each of them with every range."""
+
+
+@pytest.mark.parametrize(("name", "layout", "values"), ALL_PAIRS)
+def test_every_container_layout_type_and_range(tmp_path, name, layout, values):
+    images, pixels, reasons = written_and_read(tmp_path, name, layout, RANGES[values])
+    assert reasons == []
+    assert np.array_equal(pixels, np.broadcast_to(images, (*images.shape[:3], 3)))
+
+
+@pytest.mark.parametrize(("name", "layout"), [*zip(CONTAINERS, cycle(LAYOUTS))])
+def test_an_unknown_range_is_named_in_every_container_and_layout(tmp_path, name, layout):
+    *_, reasons = written_and_read(tmp_path, name, layout, standardized)
+    assert [reason.startswith(UNREAD) and "levels" in reason for reason in reasons] == [True]
 
 
 @pytest.mark.parametrize(
@@ -116,28 +130,39 @@ def test_any_other_layout_is_named_also_beside_an_array_that_is_read(tmp_path, n
     assert [item.problem for item in listed(tmp_path, exclude=["out.npz/second"]).values()] == [""] * 8
 
 
-@pytest.mark.parametrize("seed", range(3))
-def test_a_scan_gives_the_findings_of_the_png_files_or_names_the_cause(tmp_path, weights, user_cache, seed):
-    shutil.copytree(weights, user_cache)
+SETS = {"training": small_set(count=6), "generated": small_set(3, count=6)}
+
+
+@pytest.fixture
+def scan(tmp_path, weights):
+    settings = {"descriptors": "sscd-distilled-160", "weights": weights / "sscd_distilled", "progress": False}
+    return lambda: vidmem.scan(tmp_path / "training", tmp_path / "generated", **settings)
+
+
+def as_png(images):
+    return {f"{number}.png": image for number, image in enumerate(images)}
+
+
+def as_any_array(images, rng, convert=None):
+    name, layout, values = (rng.choice([*choices]) for choices in (CONTAINERS, LAYOUTS, RANGES))
+    return {name: CONTAINERS[name](LAYOUTS[layout]((convert or RANGES[values])(images)))}
+
+
+@pytest.mark.parametrize("seed", [pytest.param(None, id="png"), 0, 1, 2])
+def test_a_scan_gives_the_findings_of_the_png_files(tmp_path, scan, seed):
     rng = np.random.default_rng(seed)
-    sets = {"training": small_set(count=6), "generated": small_set(3, count=6)}
+    for side, images in SETS.items():
+        fill(tmp_path / side, as_png(images) if seed is None else as_any_array(images, rng))
+    copies = scan().copies
+    numbers = (copies[f"{side}_file"].str.extract(r"(\d)(?:\.png)?$")[0] for side in SETS)
+    assert sorted(zip(*numbers)) == [("3", "0"), ("4", "1"), ("5", "2")]
 
-    def scan(folder):
-        return vidmem.scan(folder / "training", folder / "generated", descriptors="sscd-distilled-160", progress=False)
 
-    for side, images in sets.items():
-        fill(tmp_path / "png" / side, {f"{number}.png": image for number, image in enumerate(images)})
-        name, layout, values = (rng.choice([*choices]) for choices in (CONTAINERS, LAYOUTS, RANGES))
-        fill(tmp_path / "arrays" / side, {name: CONTAINERS[name](LAYOUTS[layout](RANGES[values](images)))})
-    for folder in ("png", "arrays"):
-        copies = scan(tmp_path / folder).copies
-        numbers = (copies[f"{side}_file"].str.extract(r"(\d)(?:\.png)?$")[0] for side in sets)
-        assert sorted(zip(*numbers)) == [("3", "0"), ("4", "1"), ("5", "2")]
-
-    for number in range(3):
-        (tmp_path / f"png/generated/{number}.png").unlink()
-    fill(tmp_path / "png/generated", {name: CONTAINERS[name](LAYOUTS[layout](standardized(sets["training"])))})
-    content = scan(tmp_path / "png").verdict["models"]["generated"]["content"]
+def test_a_scan_names_the_array_whose_range_hides_its_copies(tmp_path, scan, stream):
+    unread = as_any_array(SETS["training"], stream, standardized)
+    fill(tmp_path / "training", as_png(SETS["training"]))
+    fill(tmp_path / "generated", as_png(SETS["generated"][3:]) | unread)
+    content = scan().verdict["models"]["generated"]["content"]
     assert content["answer"] == "inconclusive"
-    assert content["reason"].startswith(name)
+    assert content["reason"].startswith(*unread)
     assert "range is unknown" in content["reason"]

@@ -181,7 +181,8 @@ def test_an_image_whose_rows_became_pages_is_named(tmp_path):
 
 
 @pytest.mark.parametrize("form", WRITTEN)
-def test_damaged_headers_raise_only_clip_errors(form):
+def test_damaged_headers_raise_only_clip_errors(form, monkeypatch):
+    monkeypatch.setattr("vidmem._video.tiff_pages.MAX_PAGES", 100_000)  # a damaged count may ask for a list of a million
     values, options = WRITTEN[form]
     whole = np.frombuffer(tiff(values, **options), np.uint8)
     random = np.random.default_rng(0)
