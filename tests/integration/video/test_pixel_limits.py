@@ -127,7 +127,7 @@ def test_frames_beyond_the_limit_are_not_decoded_wherever_they_begin(tmp_path, m
     for module in (container, reader):
         monkeypatch.setattr(module, "MAX_FRAME_PIXELS", 50_000)
     monkeypatch.setitem(container._DECODER_LIMIT, "max_pixels", "50000")
-    fast = {"threads": "1", "deadline": "realtime", "cpu-used": "8", "compression_level": "1"}  # each takes what it knows
+    fast = {"threads": "1", "compression_level": "1"}  # the threads of libvpx spin while they wait
     write(tmp_path / name, codec, (320, 320), form=form, **fast)
     row, _ = read_all(tmp_path)[name]
     assert (row["status"], row["reason_code"]) == ("skipped", "too_large")
