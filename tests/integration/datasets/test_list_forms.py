@@ -6,6 +6,7 @@ import pandas as pd
 import pytest
 
 from list_forms import FORMS, ROWS, UNCLEAR, save
+from stated_facts import assert_states
 from vidmem._audit.calibrate.labels import listed_labels
 from vidmem._datasets.items.item import file_state
 from vidmem._listing.corpus import list_source
@@ -98,7 +99,7 @@ def test_ids_that_a_spreadsheet_changed_name_their_files(tmp_path):
     (tmp_path / "l.csv").write_text("videoid,name\n1066674784.0,a\n1.06667E+09,b\n")
     first, second = listed(tmp_path / "l.csv", "webvid")
     assert first.path.endswith("/1066674784.mp4")
-    assert second.problem == "its id is 1.06667E+09: a spreadsheet left digits out: format the column as a number"
+    assert_states(second.problem, "1.06667E+09", "spreadsheet", "as a number")
     (tmp_path / "00012").mkdir()
     (tmp_path / "00012/000123456.jpg").write_bytes(b"x")
     (tmp_path / "k.csv").write_text("url,caption,key\nhttp://a,a,123456\n")

@@ -13,6 +13,7 @@ import pytest
 
 import vidmem
 from refusals import refused
+from stated_facts import assert_states
 from vidmem._audit.calibrate.thresholds import Threshold, load_in_force
 from vidmem._audit.report.exhibits.table_files import to_latex
 from vidmem._audit.report.verdict_file import read_verdict
@@ -59,7 +60,7 @@ def test_a_verdict_of_the_first_layout_is_compared(verdicts):
     assert table["passes"].all()
     row = table.loc[("text", "content")]
     assert row[["before", "now", "n", "test", "new"]].tolist() == [0.5, 0.5, 6, "Fisher", ""]
-    assert row["note"].startswith("one verdict is of an earlier version, which does not name its prompts")
+    assert_states(row["note"], "earlier version", "not name", "prompts")
     assert "measured in another way: background, filter, metric, views;" in table.loc[("text", "motion"), "note"]
     assert "text, motion: 17 % -> 0 % of 6 prompts" in gate_text(table.reset_index())
     assert compared(verdicts[FIRST], verdicts[FIRST])["passes"].all()

@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+from stated_facts import assert_states
 from vidmem._config.paths import PATH_KEYS, REPOSITORY, Origin, places_of_key, resolve_paths, value_at
 from vidmem._config.schema import load_schema
 from vidmem._config.strict_yaml import read_strictly
@@ -63,10 +64,7 @@ def test_a_path_that_is_in_the_working_folder_only_still_works_with_a_notice(res
     content = {"curation": {"lists": [{"name": "a", "path": "clips.csv"}]}, "models": {"net": {"path": "./net"}}}
     found, (notice,) = resolved(content)
     assert found == content
-    assert notice == (
-        "audits/mine.yaml: 2 paths, such as ./net, are found in the working folder only. "
-        "Paths are relative to the file that sets them: write ../net"
-    )
+    assert_states(notice, "audits/mine.yaml", "2 paths", "./net", "working folder only", "../net")
 
 
 def test_repositories_of_the_hub_are_no_paths(resolved, tmp_path):

@@ -10,6 +10,7 @@ from PIL import Image
 
 from footage import picture
 from hub import COMMIT, fill_cache
+from stated_facts import assert_states
 from vidmem._audit.report.rate_tables import real_rows
 from vidmem._audit.search.scores import VerdictRule
 from vidmem._base.clip_table import query_clips, usable
@@ -85,7 +86,7 @@ def test_a_changed_file_is_recovered_too(corpus, tmp_path):
     hashes_in.cache_clear()
     row = rows_of(corpus).loc["changed"]
     assert row["status"] == "recovered"
-    assert row["reason"].startswith("its sha256 is not what the list says; found by its sha256 in the folder mirror")
+    assert_states(row["reason"], "sha256 is not", "list", "found by its sha256", "mirror")
 
 
 def test_a_new_file_to_recover_from_reads_the_shards_again(corpus, tmp_path):

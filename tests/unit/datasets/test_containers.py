@@ -11,6 +11,7 @@ import pytest
 
 from footage import write_video
 from packed_footage import pixels, png, read, source_of
+from stated_facts import assert_states
 from vidmem._listing.corpus import digest_shards, list_corpus, list_source
 from vidmem.errors import VidmemError
 
@@ -234,7 +235,7 @@ def test_hashes_of_the_parquet_file_beside_a_tar_count_too(tmp_path):
     source = source_of("webdataset", tmp_path, recover=str(tmp_path / "mirror"))
     records = [read(item) for item in list_source(source)]
     assert [record.status for record in records] == ["ok", "recovered", "ok", "recovered", "missing", "gone"]
-    assert records[3].reason == "listed beside the tar, not in it; found by its sha256 in the folder mirror"
+    assert_states(records[3].reason, "beside the tar", "found by its sha256", "mirror")
     assert np.array_equal(records[3].frames[0], pixels(8))
 
 

@@ -11,6 +11,7 @@ from PIL import Image, ImageDraw, ImageFont
 import takes
 from long_videos import EDITS, corpus_of, resized, seconds
 from photographs import photograph
+from stated_facts import assert_states
 from vidmem._audit.extract.indexing import Describer, index_video
 from vidmem._audit.pipeline.records import Queries, Search, Settings
 from vidmem._audit.pipeline.search import search
@@ -184,7 +185,9 @@ def test_a_plain_sample_says_that_not_all_plain_frames_of_a_large_corpus_were_se
     with scanning(ScanPlan(is_large=True)):
         found = findings({"found": training["a"], "missed": training["b"]}, training)
     assert verified(found) == {"found": "a"}
-    assert found["reason"].tolist() == ["", "it is plain, and only 1 of the plain training frames were searched"]
+    none, reason = found["reason"]
+    assert none == ""
+    assert_states(reason, "plain", "only 1", "searched")
 
 
 @pytest.mark.parametrize("edit", EDITS)

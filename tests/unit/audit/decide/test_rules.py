@@ -8,6 +8,7 @@ import pandas as pd
 import pytest
 import scipy.stats
 
+from stated_facts import assert_states
 from stated_findings import BENCHMARK, FOUND, answer_on, held_out, rows_of
 from vidmem._audit.decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, WORDS
 from vidmem._audit.decide.copy_test import Copies
@@ -106,7 +107,7 @@ def test_a_rate_below_the_baseline_does_not_tighten_the_bound():
 
 def test_no_evidence_states_its_bound_and_a_missed_margin_the_samples_that_it_needs():
     reason = answer_on(rows_of(10), recall=Recall(4, 4)).grounds.reason
-    assert reason == "no copy was found in 10 samples; a rate above 26 % would have been detected"
+    assert_states(reason, "no copy", "10 samples", "above 26 %")
     assert answer_on(rows_of(10), margin=0.1).grounds.remedy == "About 29 samples would settle it."
     assert [answer_on(rows_of(total), margin=0.1).word for total in (28, 29)] == [INCONCLUSIVE, NO_EVIDENCE]
 

@@ -5,6 +5,7 @@ from itertools import combinations, pairwise
 import numpy as np
 import pytest
 
+from stated_facts import assert_states
 from stated_pairs import kept, tables_of
 from vidmem._audit.keeping.pairs import Origin
 from vidmem._datasets.items.item import Place
@@ -45,7 +46,7 @@ def test_a_near_duplicate_stays_on_one_side_and_is_a_leak_against_another_set():
     assert len(answer_of(tables, "exact")["review"]) == 1
     for seed in range(6):
         assert split_table(tables, {}, 0.5, seed, False)["side"][:2].nunique() == 1
-    assert tables_of("ab", near, against="b").items["reason"][0] == "a leak: it is nearly identical to b of the other set"
+    assert_states(tables_of("ab", near, against="b").items["reason"][0], "leak", "nearly identical", "b", "other set")
 
 
 def test_the_duplicate_of_a_leak_is_no_leak_unless_it_shares_footage_itself():

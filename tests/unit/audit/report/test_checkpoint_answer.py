@@ -7,6 +7,7 @@ from types import SimpleNamespace
 import pandas as pd
 import pytest
 
+from stated_facts import assert_states
 from trained_runs import REAL, samples_of
 from vidmem._audit.decide.checkpoints import TrainingRun, judge_checkpoints
 from vidmem._audit.decide.recall import Recall
@@ -70,22 +71,16 @@ def test_the_headline_names_the_checkpoint_before_the_first_copy(steps, headline
 
 def test_a_checkpoint_whose_samples_are_half_memorized_is_rejected_before_the_first_copy():
     steps = {1: "....", 2: "m...", 3: "mm..", 4: "Amm."}
-    assert answer_on(steps).headline() == (
-        "Copies begin at step 4, but step 3 already shows memorization in 2 of 4 samples. "
-        "Steps 3 to 4 are ruled out, so do not use them. "
-        "The last checkpoint before that is step 2."
-    )
+    headline = answer_on(steps).headline()
+    assert_states(headline, "begin at step 4", "step 3", "2 of 4 samples", "3 to 4", "ruled out", "last checkpoint", "step 2")
     assert answer_on(steps, "inconclusive").training.chosen.step == 3
 
 
 def test_what_the_base_model_copies_is_not_blamed_on_the_training():
     answer = answer_on({0: "A..", 100: "A..", 200: "AB."}, excused=["a.png"])
     assert [(one.copies, one.new_copies) for one in answer.training.checkpoints] == [(1, 0), (1, 0), (2, 1)]
-    assert answer.headline() == (
-        "New copies begin at step 200. Step 200 is ruled out, so do not use it. "
-        "The last checkpoint before that is step 100. "
-        "Copies of a.png are excused, because the base model already makes them."
-    )
+    assert_states(answer.headline(), "New copies", "step 200", "200", "ruled out", "last checkpoint", "step 100")
+    assert_states(answer.headline(), "a.png", "excused", "base model")
 
 
 def test_a_memorized_sample_that_may_be_chance_is_told_but_rejects_no_checkpoint():

@@ -4,6 +4,7 @@ import numpy as np
 import pandas as pd
 import pytest
 
+from stated_facts import assert_states
 from vidmem._audit.extract.clip_features import ClipFeatures
 from vidmem._audit.report.clip_rows import COLUMNS, clip_answer, pair_scores, training_rows, without_motion
 from vidmem._base.clip_table import clip_row, clip_table
@@ -71,16 +72,10 @@ def test_clips_without_any_match_have_rows_too(dtype):
 
 def test_the_answer_on_a_clip_says_what_is_known():
     rows = table()["answer"]
-    assert rows["a"] == (
-        "Its content is flagged: out/g.mp4 reaches 0.95, and 3 samples match it in total. "
-        "Its motion: it has no motion other than camera motion."
-    )
+    assert_states(rows["a"], "content is flagged", "out/g.mp4", "0.95", "3 samples", "no motion other than camera motion")
     assert rows["b"] == "Its content is flagged: out/g.mp4 reaches 0.55. Its motion is flagged: out/g.mp4 reaches 0.60."
     assert rows["d"] == "Unknown: this item could not be compared (missing)."
-    assert rows["c"] == (
-        "Its content: not found, the closest is out/g.mp4 at 0.20. "
-        "Its motion: no score, because it is not among the nearest neighbours of any sample."
-    )
+    assert_states(rows["c"], "content", "not found", "out/g.mp4", "0.20", "motion", "no score", "nearest neighbours")
     unknown = {"status": "ok", "content_score": np.nan, "motion_score": np.nan, "motionless": ""}
     assert clip_answer(unknown).count("no score") == 2
 

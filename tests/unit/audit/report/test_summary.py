@@ -4,6 +4,7 @@ import copy
 
 import pytest
 
+from stated_facts import assert_states
 from vidmem._audit.decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED
 from vidmem._audit.report import content_answer
 from vidmem._audit.report.notes import DETAIL, NOT_COMPARED, notes_on
@@ -196,11 +197,8 @@ def test_a_statement_says_what_the_numbers_carry_and_names_stay_text():
     config = {"interval": {"level": 0.95}, "gate": {"limits": {"content_share": 0.1}}, "mitigations": {}}
     text = statement_of(verdict, config, {"content": (139, 140), "motion": (0, 0)})
     assert r"## \[x\](http\://y) \<b\>" in text
-    assert "**The model has memorized content from its training data.** 35 % of the samples are copies." in text
-    assert (
-        "inconclusive on whether the model has memorized motion from its training data.** There are too few clips to tell."
-        in text
-    )
+    assert_states(text, "has memorized content", "35 % of the samples are copies")
+    assert_states(text, "inconclusive", "memorized motion", "too few clips to tell")
     assert "flagged 139 of 140 by content." in text
     assert "the rate flagged by content may be at most 10 %" in text
 

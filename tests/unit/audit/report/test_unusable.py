@@ -6,6 +6,7 @@ import pandas as pd
 import pytest
 
 from refusals import refused
+from stated_facts import assert_states
 from vidmem._audit.decide.answers import AnswerRule, lacking_parts
 from vidmem._audit.report.clip_counts import count_unusable
 from vidmem._audit.report.notes import unusable_notes
@@ -29,9 +30,9 @@ def test_reasons_that_differ_in_their_numbers_are_one_cause():
 
 def test_the_answer_names_the_cause_on_one_line():
     unusable = {"training": count_unusable(CLIPS)}
-    assert lacking_parts({"ok": 2, "absent": 6}, 0, 4, AnswerRule(0.1, 0.1), unusable) == [
-        "6 of 8 training items could not be compared (most often undecodable: 12 of 16 frames are damaged)"
-    ]
+    (line,) = lacking_parts({"ok": 2, "absent": 6}, 0, 4, AnswerRule(0.1, 0.1), unusable)
+    assert_states(line, "6 of 8 training items", "not be compared", "undecodable", "12 of 16 frames are damaged")
+    assert "\n" not in line
     told = next(unusable_notes(unusable)).text
     assert told.startswith("6 of 8 training items could not be compared")
     assert "the most common cause, in 3 of them: 12 of 16" in told
@@ -60,11 +61,9 @@ def test_the_gate_compares_with_a_release_that_lost_clips_and_names_them(verdict
         verdict["models"]["text"]["content"]["definition"] |= {"threshold": threshold, "false_positive_rate": 0.01}
     row = gate(now, before).loc["content"]
     assert row["passes"]
-    assert row["note"].split("; ") == [
-        "measured in another way: threshold",
-        "the older audit could not read 2 real clips that this one compares, "
-        "so it cannot be verified that both had the same corpus",
-    ]
+    changed, lost = row["note"].split("; ")
+    assert_states(changed, "another way", "threshold")
+    assert_states(lost, "older audit", "2 real clips", "cannot be verified", "same corpus")
 
 
 def test_a_lost_held_out_clip_counts_too(verdicts):

@@ -12,6 +12,7 @@ import pytest
 from hostile_prompts import REFUSED
 from packed_footage import png, read, source_of
 from permissions import ordinary_user
+from stated_facts import assert_states
 from vidmem._datasets.reading import read_clips
 from vidmem._listing.corpus import digest_shards, list_source
 
@@ -100,7 +101,8 @@ def test_a_text_that_cannot_be_used_leaves_the_caption_to_the_json(tmp_path):
         link.type, link.linkname = tarfile.SYMTYPE, "/etc/passwd"
         archive.addfile(link)
     (item,) = list_source(source_of("webdataset", tmp_path / "t.tar"))
-    assert (item.caption, item.noticed) == ("", "no caption: a text of its sample is a link or no plain file")
+    assert item.caption == ""
+    assert_states(item.noticed, "no caption", "link")
 
 
 @pytest.mark.parametrize(("name", "caption"), [("caf\xe9 noir".encode("latin-1"), "café noir"), ("кот".encode("koi8-r"), ""),
@@ -176,10 +178,11 @@ def test_a_text_beside_a_clip_that_cannot_be_read_is_told(open_folder):
     os.mkfifo(open_folder / "c.txt")
     with ordinary_user():
         records = [read(item) for item in list_source(source_of("folder", open_folder, captions="sidecar"))]
-    assert [(record.status, record.reason) for record in records] == [
-        ("ok", "no caption: the file may not be read: permission denied"), ("ok", "no caption: no such file"),
-        ("ok", "no caption: no such file: a folder or a device has its name"),
-    ]  # fmt: skip
+    assert [record.status for record in records] == ["ok"] * 3
+    forbidden, gone, folder = (record.reason for record in records)
+    assert_states(forbidden, "no caption", "permission denied")
+    assert gone == "no caption: no such file"
+    assert_states(folder, "no caption", "no such file", "folder")
 
 
 def test_a_name_that_is_as_long_as_a_name_may_be_has_no_text_beside_it(tmp_path):

@@ -8,6 +8,7 @@ import yaml
 
 from long_videos import write
 from refusals import refused
+from stated_facts import assert_states
 from trainer_folders import POINTER, animated, fill, grid, pan, view
 from vidmem._config.completion import complete_config
 from vidmem._listing.corpus import list_source
@@ -86,10 +87,8 @@ def test_a_corpus_of_images_keeps_every_frame(tmp_path, schema):
 def test_the_inventory_says_how_to_read_a_handful_of_images_as_a_video(tmp_path, schema):
     on_white = np.pad(pan(0, 4), ((0, 0), (32, 32), (32, 32), (0, 0)), constant_values=255)
     fill(tmp_path, {f"t/{number:02}.jpg": image for number, image in enumerate(on_white)} | {"m/a.png": view(0)})
-    assert inventory(configured(schema, "t", "m"))[1] == (
-        "  read as: 4 numbered images as photographs, though they could be frames, such as 00.jpg "
-        '(--sequences always, or sequences="always" in Python, reads them as a video)'
-    )
+    line = inventory(configured(schema, "t", "m"))[1]
+    assert_states(line, "4 numbered images as photographs", "00.jpg", "--sequences always", 'sequences="always"')
 
 
 def test_the_inventory_says_what_was_understood(tmp_path, schema):

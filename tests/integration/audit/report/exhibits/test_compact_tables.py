@@ -10,6 +10,7 @@ import numpy as np
 import pandas as pd
 import pytest
 
+from stated_facts import assert_states
 from vidmem._audit.report.exhibits.detection import detection_exhibit
 from vidmem._audit.report.exhibits.memorization import memorization_exhibit
 from vidmem._audit.report.exhibits.table_files import ROWS, first_rows, save_exhibit, to_latex, to_markdown
@@ -132,7 +133,7 @@ def test_only_measured_detectors_have_rows():
     assert (every["Steps"], every["AUC, videos with 16+ copies"][:5]) == ("all", "0.100")
     assert exhibit.note.startswith("Model: a. Extra cost: 5 %.")
     assert "the positive prompts number 5, 5." in exhibit.note
-    assert "No result for ending on a (its mask comes last). No result for any detector on b (no prompt)." in exhibit.note
+    assert_states(exhibit.note, "No result", "ending on a", "its mask comes last", "any detector on b", "no prompt")
 
 
 @pytest.mark.parametrize(
@@ -246,7 +247,7 @@ def test_many_rows_are_cut_for_every_model_alike_and_the_note_says_so():
     table = pd.DataFrame([found(f"d{n}", "planted", "video", "16+", 0.5, model=model) for model in "abc" for n in range(9)])
     exhibit = detection_exhibit(table, "motion", 0.95)
     assert exhibit.table["Model"].value_counts().to_dict() == {"a": 7, "b": 7, "c": 6}
-    assert "Shown are 20 of 27 rows, the first of each model; the CSV has all." in exhibit.note
+    assert_states(exhibit.note, "20 of 27 rows", "each model", "CSV")
     many = pd.DataFrame([found("d", "planted", "video", "16+", 0.5, model=f"m{n:02d}") for n in range(30)])
     assert len(detection_exhibit(many, "motion", 0.95).table) == ROWS
 

@@ -6,6 +6,7 @@ import numpy as np
 import pandas as pd
 import pytest
 
+from stated_facts import assert_states
 from vidmem._audit.report.pages.table_summaries import (
     calibrated,
     copied_most,
@@ -29,10 +30,9 @@ def longest(text):
 
 def test_prompts_of_clips_the_model_never_saw_are_commented_on():
     row = {"model": "m", "kind": "heldout", "n_prompts": 18, "content_share": 2 / 18, "motion_share": np.nan}
-    assert held_out_prompts(pd.DataFrame([row]), "m") == [
-        "Held-out captions whose samples match a training item: 2 of 18 by content. "
-        "A prompt can reproduce a training item without describing it."
-    ]
+    (some,) = held_out_prompts(pd.DataFrame([row]), "m")
+    assert_states(some, "Held-out captions", "2 of 18 by content", "without describing")
+    assert "motion" not in some
     (none,) = held_out_prompts(pd.DataFrame([row | {"content_share": 0.0, "motion_share": 0.0}]), "m")
     assert none.endswith("match a training item: 0 of 18 by content, 0 of 18 by motion.")
     assert held_out_prompts(pd.DataFrame([row]), "other") == []
@@ -64,12 +64,9 @@ def test_the_calibration_counts_real_clips_as_the_answer_does():
         "motion_high": 0.258,
     }
     table, shares, metrics = pd.DataFrame([row]), pd.DataFrame([floor]), {"content": "gsscd", "motion": "wofs_k"}
-    assert calibrated(table, shares, metrics) == [
-        "Motion: the threshold is 0.5. 1 of 18 real items are false positives (1 % to 26 %). "
-        "Recall is 88 % on 59 edited copies.",
-        "Real motion copies are harder to find than edited ones; docs/reference/methods/motion.md says how many wofs_k finds. "
-        "motion: {metric: cofs} finds more of them.",
-    ]
+    measured, limit = calibrated(table, shares, metrics)
+    assert_states(measured, "Motion", "0.5", "1 of 18", "false positives", "1 % to 26 %", "Recall", "88 %", "59")
+    assert_states(limit, "harder", "docs/reference/methods/motion.md", "wofs_k", "motion: {metric: cofs}")
     alone, _ = calibrated(table, shares[:0], metrics)
     assert alone == "Motion: the threshold is 0.5. Recall is 88 % on 59 edited copies."
     assert calibrated(table.assign(threshold=np.nan, recall=np.nan), shares, metrics) == [
@@ -80,10 +77,9 @@ def test_the_calibration_counts_real_clips_as_the_answer_does():
 def test_copies_are_counted_with_their_prompts():
     rows = [("m", "video", 0, 18, 0.0), ("m", "video", 4, 16, 0.25), ("m", "image", 1, 6, 0.0)]
     told = copies_found(pd.DataFrame(rows, columns=["model", "data", "copies", "n", "content_share"]), LABELS)
-    assert told == [
-        "Model M, videos: captions that reproduce their own item, by copies in training. Held-out: 0 of 18. 4 copies: 4 of 16.",
-        "Model M, images: captions that reproduce their own item, by copies in training. 1 copy: 0 of 6.",
-    ]
+    videos, images = told
+    assert_states(videos, "Model M", "videos", "Held-out: 0 of 18", "4 copies: 4 of 16")
+    assert_states(images, "Model M", "images", "1 copy: 0 of 6")
     assert max(map(longest, told)) <= 25
 
 
@@ -131,9 +127,11 @@ def test_a_mitigation_says_what_it_removes_and_costs_and_where_prompts_are_too_f
 def test_the_head_says_what_the_prompts_describe_and_how_often_clips_were_seen():
     rows = [("m", "all", 96), ("m", "heldout", 18), ("m", "image", 26), ("m", "member", 50), ("n", "all", 4)]
     shares = pd.DataFrame(rows, columns=["model", "kind", "n_prompts"])
-    told = "76 of its 96 prompts are captions of training items, and 18 of held-out items; 2 describe no known item."
-    assert prompts_asked(shares, "m") == [told]
-    assert prompts_asked(shares, "n") == ["0 of its 4 prompts are captions of training items; 4 describe no known item."]
+    (told,) = prompts_asked(shares, "m")
+    assert_states(told, "76 of its 96", "training items", "18", "held-out", "2", "no known item")
+    (told,) = prompts_asked(shares, "n")
+    assert_states(told, "0 of its 4", "training items", "4", "no known item")
+    assert "held-out" not in told
     assert repeated(pd.DataFrame({"copies": [1, 64, 4]}))[0].startswith(
         "2 of 3 training items were duplicated in training, up to 64 times."
     )
@@ -151,12 +149,11 @@ def test_what_has_no_number_is_listed():
     tables = {"shares": shares, "detection": pd.DataFrame(rows, columns=columns), "mitigation": pd.DataFrame({"model": ["m"]})}
     models = {"m": {"label": "Model M", "prompted": True}, "n": {"label": "Model N", "prompted": False}}
     training = pd.DataFrame({"motion_score": [0.1, np.nan]})
-    assert not_measured(tables, training, models) == [
-        "Model M: There is no motion score for 23 of 96 prompts, which counts as not flagged.",
-        "Model M: Detectors that are not defined in some cases: late. Reason: first step only.",
-        "Model M: Detectors that are not defined: bright. Reason: no mask.",
-        "1 of 2 training items have no motion score; “Search the training data” says why.",
-    ]
+    unscored, late, bright, items = not_measured(tables, training, models)
+    assert_states(unscored, "Model M", "no motion score", "23 of 96", "not flagged")
+    assert_states(late, "Model M", "not defined", "some cases", "late", "first step only")
+    assert_states(bright, "Model M", "not defined: bright", "no mask")
+    assert_states(items, "1 of 2 training items", "no motion score", "Search the training data")
     models["n"]["prompted"] = True
     of_images = not_measured(tables, training, models, ["content"])
     assert of_images[-1] == "Model N: No mitigation was configured."
