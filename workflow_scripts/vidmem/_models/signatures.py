@@ -169,6 +169,7 @@ def settings_of(scheduler: str) -> Mapping[str, object] | None:
     return None if found is None else _parameters(found.args)
 
 
+@cache
 def _method(owner: str, name: str, modules: tuple[str, ...]) -> ast.FunctionDef | None:
     """A method of a pipeline or scheduler, or of the first of its bases that has it."""
     files = _classes(modules)
@@ -211,11 +212,15 @@ def _whole_source(pipeline: str) -> str:
 def _source(pipeline: str) -> str:
     """Source of a pipeline class; '' if the class is not found."""
     file = _classes(family_modules()).get(pipeline)
-    if file is None:
-        return ""
+    return "" if file is None else _class_source(file, pipeline)
+
+
+@cache
+def _class_source(file: Path, name: str) -> str:
+    """The lines of a file that define a class."""
     text = file.read_text(encoding="utf-8")
-    kind = next(node for node in ast.parse(text).body if isinstance(node, ast.ClassDef) and node.name == pipeline)
-    return ast.get_source_segment(text, kind) or ""
+    kind = next(node for node in ast.parse(text).body if isinstance(node, ast.ClassDef) and node.name == name)
+    return "\n".join(text.split("\n")[kind.lineno - 1 : kind.end_lineno])
 
 
 def own_scale(pipeline: str, guidance: float, where: str = "models.<name>.guidance") -> float:
