@@ -260,6 +260,7 @@ def _is_further_set(word: str, given: argparse.Namespace) -> bool:
     return os.path.isdir(word) or (os.path.isfile(word) and os.path.dirname(word) in folders and not is_configuration(word))
 
 
+@cache
 def _own_options() -> dict[str, Arity]:
     commands = next(action.choices for action in parser()._actions if isinstance(action.choices, dict))
     shared = [own for name, own in commands.items() if name != "invert"]  # elsewhere --seed or -n mean something else
