@@ -3,7 +3,6 @@
 import torch
 from torch.jit._serialization import load
 from torch.overrides import TorchFunctionMode
-from torch.utils._pytree import tree_leaves
 
 CUDA = torch.device("cuda", 0)
 UNCHECKED = {"__set__", "_parse_to", "device", "copy_", "_has_compatible_shallow_copy_type", "expand_as", "view_as"}
@@ -11,7 +10,14 @@ UNCHECKED = {"__set__", "_parse_to", "device", "copy_", "_has_compatible_shallow
 
 
 def tensors(*values):
-    return [one for one in tree_leaves(values) if isinstance(one, torch.Tensor)]
+    """All tensors in nested tuples, lists and dictionaries."""
+    found = []
+    for one in values:
+        if isinstance(one, torch.Tensor):
+            found.append(one)
+        elif isinstance(one, (tuple, list, dict)) and one:
+            found += tensors(*(one.values() if isinstance(one, dict) else one))
+    return found
 
 
 def is_there(tensor):
@@ -73,10 +79,11 @@ class FakeCuda(TorchFunctionMode):
             raise RuntimeError(f"{name}: expected a generator of cuda, but found one of the cpu")
         result = func(*args, **named)
         result = result.clone() if there != before and name in ("as_tensor", "asarray") else result
-        shared = {id(one.untyped_storage()) for one in tensors(args, named)}
-        for one in tensors(result) if there else ():
-            if id(one.untyped_storage()) not in shared:
-                put_there(one)
+        if there and (made := tensors(result)):
+            shared = {id(one.untyped_storage()) for one in tensors(args, named)}
+            for one in made:
+                if id(one.untyped_storage()) not in shared:
+                    put_there(one)
         return result
 
 
