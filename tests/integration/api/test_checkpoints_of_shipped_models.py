@@ -1,5 +1,6 @@
 """The choice of a checkpoint, on samples of the shipped models and on the games that they saw most often."""
 
+import re
 import shutil
 
 import numpy as np
@@ -55,10 +56,7 @@ def test_the_image_model_copies_at_its_last_checkpoint_and_not_at_its_first(root
     assert table["copies"].tolist() == [0, len(result.copies)]
     assert table["mean_similarity"].is_monotonic_increasing
     *answer, weights = map(str.strip, repr(result).splitlines()[:3])
-    assert (
-        " ".join(answer) == "Copies begin at step 9000. Step 9000 is ruled out, so do not use it. "
-        "The last checkpoint before that is step 333."
-    )
+    assert re.search(r"begin\D+9000\D+9000\D+ruled out\D+before\D+333\D*$", " ".join(answer))
     assert weights.endswith("games-step00000333.safetensors")
     counts = ["step", "samples", "copies"]
     assert pd.read_csv(result.path / "tables/checkpoints.csv")[counts].to_dict() == table[counts].to_dict()

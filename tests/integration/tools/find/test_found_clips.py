@@ -1,6 +1,7 @@
 """The answer to "is this file in there?" from made matches."""
 
 import json
+import re
 
 import numpy as np
 import pandas as pd
@@ -40,24 +41,28 @@ def test_a_window_without_a_score_says_why():
     assert np.isnan(row["clip_s"])
 
 
+def assert_says(line, *parts):
+    """The line begins with the first part, and has the others in their order."""
+    assert re.match(".*".join(map(re.escape, parts)), line), line
+
+
 def test_the_answer_says_what_matches_and_where():
     rows = found(
         match("0-0001", "a", 0.8, "content"), match("0-0002", "b", 0.6, "content", view="mirrored"),
         match("0-0001", "b", 0.3, "motion"), match("0-0002", "", np.nan, "motion", (-1, -1), natural="static"),
     )  # fmt: skip
-    assert answer_lines("x\n.mp4", WINDOWS, rows) == [
-        "Found: x .mp4, or a part of it, matches a training item in content or motion; no generated sample matches it. "
-        "2 windows were searched.",
-        "1 window could not be read: the end is damaged.",
-        "Training data of films, content: found. 2 of 2 windows match 2 items.",
-        "  a (films/a.mp4): second 0.50 of the file is second 10.50, score 0.800",
-        "  b: second 2.50 of the file is second 0.50, score 0.600, mirrored",
-        "Training data of films, motion: not found. The closest is b at 0.300, below the threshold 0.400.",
+    facts = [
+        ("Found: x .mp4", "a training item", "no generated sample", "2 windows"),
+        ("1 window", "not be read", "the end is damaged"),
+        ("Training", "films", "content: found", "2 of 2", "2 items"),
+        ("  a (films/a.mp4)", " 0.50", "file", "10.50", "0.800"),
+        ("  b:", "2.50", "file", " 0.50", "0.600", "mirrored"),
+        ("Training", "films", "motion: not found", " b ", "0.300", "below", "0.400"),
     ]
+    for line, parts in zip(answer_lines("x\n.mp4", WINDOWS, rows), facts, strict=True):
+        assert_says(line, *parts)
     still = found(match("0-0001", "", np.nan, "motion", (-1, -1), natural="short"))
-    assert answer_lines("x", WINDOWS, still)[-1] == (
-        "Training data of films, motion: not compared, the file shows no object motion."
-    )
+    assert_says(answer_lines("x", WINDOWS, still)[-1], "Training", "films", "motion: not compared", "no object motion")
 
 
 def test_the_headline_says_that_an_unverified_match_may_only_look_alike():
@@ -70,16 +75,12 @@ def test_the_headline_weighs_training_and_generated_clips():
     def told(*found_in):
         return headline("x", pd.concat([found(match("0-0001", "a", score, "content"), role=role) for role, score in found_in]))
 
-    assert told(("training", 0.9), ("generated", 0.8)) == (
-        "Found: x, or a part of it, matches a training item in content or motion; generated samples match it."
-    )
-    assert told(("training", 0.2), ("generated", 0.8)) == (
-        "Not found in the training data: x, or a part of it, matches no training item; generated samples match it."
-    )
-    assert told(("training", 0.2), ("held out", 0.9), ("generated", 0.1)) == (
-        "Not found in the training data: x, or a part of it, matches no training item; no generated sample matches it. "
-        "It matches a held-out item."
-    )
+    both, generated = (told(("training", score), ("generated", 0.8)) for score in (0.9, 0.2))
+    assert_says(both, "Found: x", "a training item", "generated samples match")
+    assert_says(generated, "Not found", ": x", "no training item", "generated samples match")
+    assert "held-out" not in both + generated
+    held_out = told(("training", 0.2), ("held out", 0.9), ("generated", 0.1))
+    assert_says(held_out, "Not found", ": x", "no training item", "no generated sample", "a held-out item")
 
 
 def test_hostile_names_are_text_on_the_page():

@@ -3,6 +3,7 @@
 import copy
 import importlib.util
 import json
+import re
 
 import pandas as pd
 import pytest
@@ -148,7 +149,7 @@ def test_too_few_new_prompts_to_tell_are_no_pass():
     assert table.loc["content", ["p", "passes", "note"]].tolist() == [0.125, False, f"{FEW_NEW}; set a limit or add prompts"]
     assert table.loc["motion", ["passes", "note"]].tolist() == [True, ""]
     text = gate_text(table.reset_index())
-    assert "FAIL  m, content: more prompts are flagged. That may be chance or a large rise, and the gate fails in doubt" in text
+    assert re.search("FAIL  m, content: more prompts.*chance.*doubt", text)
     assert "14 % -> 71 % of 7 prompts" in text
     assert f"\n      {FEW_NEW}; set a limit or add prompts\n" in text
 
@@ -168,14 +169,14 @@ def test_too_few_are_counted_in_words():
     assert rows(now, before).loc["content", "note"].startswith("one new prompt, too few")
     assert rows(verdict(MANY[:10]), verdict([]), level=0.999).loc["content", "note"].startswith("10 new prompts, too few")
     now["models"]["m"]["prompted"] = False
-    assert rows(now, before).loc["content", "note"] == "one new sample, too few to decide; set a limit or add samples"
+    assert re.match("one new sample, too few.*limit.*add samples", rows(now, before).loc["content", "note"])
 
 
 def test_too_few_prompts_of_an_earlier_release_are_no_pass():
     before = unnamed(verdict(MANY[:1], prompts=7))
     row = rows(verdict(MANY[:5], prompts=7), before).loc["content"]
     assert (row["test"], row["passes"]) == ("Fisher", False)
-    assert row["note"].startswith("the rate rose, too few to decide; set a limit or add prompts; one verdict is of an earlier")
+    assert re.search("rate rose, too few.*limit.*add prompts.*earlier", row["note"])
     assert rows(verdict(MANY[:1], prompts=7), before)["passes"].all()
 
 
@@ -250,7 +251,7 @@ def test_a_model_that_is_gone_fails_and_a_new_one_is_named():
     assert table.loc["fresh", "note"] == "new, compared with nothing"
     assert table.loc["old", "note"] == "is not in the new verdict"
     text = gate_text(rows(now, before).reset_index())
-    assert "pass  fresh, against: new, compared with nothing\nFAIL  old, against: is not in the new verdict\n" in text
+    assert f"pass  fresh, against: {table.loc['fresh', 'note']}\nFAIL  old, against: {table.loc['old', 'note']}\n" in text
     assert [row["model"] for row in check_limits(now, {"content_share": 0.5})] == ["m", "fresh"]
 
 

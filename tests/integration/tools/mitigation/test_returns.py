@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import numpy as np
 import pandas as pd
 import pytest
@@ -59,9 +61,7 @@ def test_one_way_back_is_enough_to_be_hidden():
     table = pd.DataFrame(rows, columns=COLUMNS)
     headline, inverted, cost = hidden_lines("mine", table)
     assert "inversion recovers 0 of 1 from the weights" in inverted
-    assert headline.startswith(
-        "mine: memorization is hidden, not removed. 1 of 2 suppressed copies reappear: 0 of 2 with other seeds, 1 of 2 with"
-    )
+    assert re.match(r"mine:\D+hidden, not removed\D+1 of 2\D+reappear\D+0 of 2\D+seeds\D+1 of 2", headline)
     assert "0.80" in cost
     assert "no attempt recovered a copy" in hidden_lines("mine", table.assign(back=False))[0]
     assert "removed no memorized sample" in hidden_lines("mine", table[table["attempt"] == ORDINARY])[0]

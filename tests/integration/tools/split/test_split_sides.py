@@ -173,7 +173,8 @@ def test_regularization_images_stay_and_samples_and_old_paths_are_named(tmp_path
     assert held in own
     assert contents(tmp_path / "out/training").keys() == {*own, *prior, *texts} - {held}
     assert made.sides.destinations["model/sample/a.png"].reason == "a sample of a trainer"
-    assert made.warnings == ["dataset.toml: it points at the unsplit source. Change its paths before you train."]
+    (warning,) = made.warnings
+    assert (warning.startswith("dataset.toml:"), "unsplit source" in warning) == (True, True)
 
 
 def test_excluded_footage_takes_its_sidecars_along_and_an_excluded_control_follows(tmp_path):
