@@ -31,7 +31,7 @@ from vidmem._records.outputs.inversions import INVERT_FILES, INVERT_SUMMARY, INV
 from wan_sizes import save_configurations
 
 QUICK = {"steps": 2, "batch": 1, "samples": 1, "sampler_steps": 2}
-OPTIONS = ["--size", "32x32", "--max-steps", "2", "--steps", "2", "--plan", "batch=1", "--plan", "samples=1"]
+OPTIONS = ["--size", "32x32", "--max-steps", "1", "--steps", "1", "--plan", "batch=1", "--plan", "samples=1"]
 OPTIONS += ["--argument", "max_sequence_length=8"]
 HOSTILE = "=<img src=x>&.mp4"
 

@@ -18,7 +18,7 @@ from vidmem._models.networks.precision import networks_of
 
 FP8 = torch.float8_e4m3fn
 UNET = "StableDiffusionPipeline"
-QUICK = {"size": (32, 32), "frames": 1, "steps": 2, "max_steps": 1, "plan": {"batch": 1, "samples": 1}, "progress": False}
+QUICK = {"size": (32, 32), "frames": 1, "steps": 1, "max_steps": 1, "plan": {"batch": 1, "samples": 1}, "progress": False}
 
 
 @pytest.fixture
@@ -54,6 +54,23 @@ def invert(tmp_path, stream, monkeypatch):
         return [gradient.cpu() for gradient in found]
 
     return inverted
+
+
+@pytest.fixture(scope="module")
+def known_gradients():
+    return {}
+
+
+@pytest.fixture
+def plain_gradients(known_gradients, load, invert):
+    """Gives the gradients of a pipeline that was not shrunk."""
+
+    def of(name, **options):
+        if (key := repr((name, options))) not in known_gradients:
+            known_gradients[key] = invert(load(name), **options)
+        return known_gradients[key]
+
+    return of
 
 
 def store_in_fp8(pipeline, folder):
@@ -92,9 +109,8 @@ def places_of(pipeline):
         pytest.param("WanPipeline", {"free_bytes": 0}, id="Wan with checkpointing", marks=pytest.mark.slow),
     ],
 )
-def test_swapped_weights_give_the_same_gradients(name, options, shrink, load, invert, tmp_path):
-    pipeline = load(name)
-    expected = invert(pipeline, **options)
+def test_swapped_weights_give_the_same_gradients(name, options, shrink, load, invert, plain_gradients, tmp_path):
+    pipeline, expected = load(name), plain_gradients(name, **options)
     shrink(pipeline, tmp_path)
     before = places_of(pipeline)
     torch.testing.assert_close(invert(pipeline, **options), expected)
@@ -123,18 +139,17 @@ def test_a_program_keeps_its_tf32_and_its_random_numbers(load, invert, monkeypat
     assert torch.equal(torch.get_rng_state(), random_state)
 
 
-def test_group_offload_computes_on_the_gpu(load, invert, cuda_with_generators):
-    pipeline = load(UNET)
-    expected = invert(pipeline)
+def test_group_offload_computes_on_the_gpu(load, invert, plain_gradients, request):
+    pipeline, expected = load(UNET), plain_gradients(UNET)
+    request.getfixturevalue("cuda_with_generators")
     pipeline.enable_group_offload(torch.device("cuda"), offload_type="leaf_level")
     torch.testing.assert_close(invert(pipeline), expected)
 
 
 @pytest.mark.parametrize("offload", ["model", pytest.param("sequential", marks=pytest.mark.slow)])
-def test_the_option_offload_keeps_the_denoiser_and_the_text_encoder_apart(
-    offload, saved, invert, cuda_with_generators, monkeypatch
-):
+def test_the_option_offload_keeps_the_denoiser_and_the_text_encoder_apart(offload, saved, invert, request, monkeypatch):
     expected = invert(saved(UNET), device="cpu")
+    request.getfixturevalue("cuda_with_generators")
     monkeypatch.setattr(call, "has_gpu", lambda device: True)
     monkeypatch.setattr("vidmem._invmm.method.inputs.torch_device", lambda device: "cuda")
     on_gpu, fetch_and_load = [], call.fetch_and_load

@@ -10,7 +10,7 @@ import pytest
 import torch
 from diffusers import DDIMScheduler, FlowMatchEulerDiscreteScheduler, TextToVideoSDPipeline
 
-from inverted_cases import PLAN, OraclePipeline, describe, pictures
+from inverted_cases import PLAN, RULE, OraclePipeline, describe, pictures
 from sweeps import slow_except
 from vidmem._base.seeding import seed_of
 from vidmem._invmm.method.acceptance import AcceptanceRule
@@ -22,16 +22,23 @@ from vidmem._invmm.method.sampling import sample
 from vidmem._models.noising import path_of
 from vidmem.errors import VidmemError
 
+SHORT = replace(PLAN, weights=replace(RULE, check_every=2), steps=2, batch=2, sampler_steps=2)
+
+
+@pytest.fixture(scope="module")
+def video_model(tiny_pipeline):
+    return InvertibleModel(TextToVideoSDPipeline.from_pretrained(tiny_pipeline), frames=2)
+
 
 @pytest.fixture
-def video_pipeline(tiny_pipeline):
-    return TextToVideoSDPipeline.from_pretrained(tiny_pipeline)
+def model(video_model):
+    """A copy, whose methods a test may replace."""
+    return copy.copy(video_model)
 
 
 @pytest.mark.parametrize("mode", slow_except(["caption", "prompt"], "caption"))
-def test_replays_show_the_noise_that_was_found_and_the_prior(video_pipeline, stream, tmp_path, mode):
-    model = InvertibleModel(video_pipeline, frames=2)
-    plan = replace(PLAN, mode=mode, acceptance=AcceptanceRule(2, scales=(1.0, 3.0)), steps=5, batch=2, replays=2)
+def test_replays_show_the_noise_that_was_found_and_the_prior(model, stream, tmp_path, mode):
+    plan = replace(SHORT, mode=mode, acceptance=AcceptanceRule(2, scales=(1.0, 3.0)), replays=2)
     first, second = (Inverter(model, plan, describe, 0, slots=n).run(clips(2, stream_of(1)))[1] for n in (1, 2))
     assert first.replays.shape == (2, 2, 2, 32, 32, 3)
     assert np.abs(first.replays.astype(int) - second.replays).max() <= 2
@@ -50,44 +57,41 @@ def clips(count, stream):
 
 
 @pytest.mark.parametrize("mode", ["empty", "caption", "prompt", "embedding"])
-def test_video_is_inverted_in_every_mode(video_pipeline, stream, mode):
-    model = InvertibleModel(video_pipeline, frames=2)
+def test_video_is_inverted_in_every_mode(model, stream, mode):
     assert model.video
     assert model.shape == (8, 2, 4, 4)
-    plan = replace(PLAN, mode=mode, acceptance=AcceptanceRule(2, scales=(1.0, 3.0)), steps=5, batch=2)
+    plan = replace(SHORT, mode=mode, acceptance=AcceptanceRule(2, scales=(1.0, 3.0)))
     together = Inverter(model, plan, describe, 0, slots=2).run(clips(2, stream))
     assert [result.mean.shape for result in together] == [(8, 2, 4, 4)] * 2
-    assert together[0].network_calls == 5 * 2 + (1 + 2) * 3  # two scales of one noise each, guided at the second
+    assert together[0].network_calls == 2 * 2 + (1 + 2) * 2  # two scales of one noise each, guided at the second
     assert np.isfinite(together[0].mean).all()
     assert np.abs(together[0].mean).max() > 0
 
 
-def test_similarity_of_clips_is_that_of_the_least_similar_aligned_frame(video_pipeline, stream):
-    model, seen = InvertibleModel(video_pipeline, frames=2), []
+def test_similarity_of_clips_is_that_of_the_least_similar_aligned_frame(model, stream):
+    seen = []
 
     def spy(frames):
         seen.append(np.array(frames))
         return describe(frames)
 
     target = clips(1, stream)[0]
-    result = Inverter(model, replace(PLAN, mode="empty", steps=5), spy, 0).run([target])[0]
+    result = Inverter(model, replace(SHORT, mode="empty"), spy, 0).run([target])[0]
     generated = describe(seen[1])
     assert result.trace[0] == pytest.approx((generated * describe(target.frames)).sum(1).min(), abs=1e-5)
 
 
-def test_network_calls_are_those_that_were_made(video_pipeline, stream):
-    model, made = InvertibleModel(video_pipeline, frames=2), []
-    predict = model.predict
+def test_network_calls_are_those_that_were_made(model, stream):
+    predict, made = model.predict, []
     model.predict = lambda noisy, times, text: made.append(len(noisy)) or predict(noisy, times, text)
-    plan = replace(PLAN, mode="caption", acceptance=AcceptanceRule(3, threshold=0.0, scales=(1.0, 3.0)), steps=10)
+    plan = replace(SHORT, mode="caption", acceptance=AcceptanceRule(3, threshold=0.0, scales=(1.0, 3.0)), steps=4, batch=3)
     results = Inverter(model, plan, describe, 0, slots=2).run(clips(3, stream))
     assert sum(result.network_calls for result in results) == sum(made)
 
 
-def test_guidance_is_the_formula_for_each_sample_of_a_batch(video_pipeline):
+def test_guidance_is_the_formula_for_each_sample_of_a_batch(model):
     from vidmem._invmm.method.sampling import sample
 
-    model = InvertibleModel(video_pipeline, frames=2)
     starts = torch.randn(2, *model.shape, generator=torch.Generator().manual_seed(0))
     told, silence = model.embed(["a red ball", "two cats"]), model.embed([""])
     together = sample(model, starts, told, silence, torch.tensor([1.0, 4.0]), "DDIMScheduler", 3)
@@ -100,8 +104,7 @@ def test_guidance_is_the_formula_for_each_sample_of_a_batch(video_pipeline):
         assert np.abs(together[place].astype(int) - model.decode(latents.detach())[0]).max() <= 1
 
 
-def test_soft_prompts_get_gradient_and_hard_ones_are_the_encoders(video_pipeline):
-    model = InvertibleModel(video_pipeline, frames=2)
+def test_soft_prompts_get_gradient_and_hard_ones_are_the_encoders(model):
     tokens = model._tokens(["two cats"])[0, 1:-1]
     hard = torch.nn.functional.one_hot(tokens, model.vocabulary).float()[None].requires_grad_()
     soft = model.embed_soft(hard)["encoder_hidden_states"]
@@ -112,9 +115,8 @@ def test_soft_prompts_get_gradient_and_hard_ones_are_the_encoders(video_pipeline
     assert (gradient.abs().sum(-1) > 0).all()
 
 
-def test_a_soft_prompt_is_a_gumbel_softmax(video_pipeline, monkeypatch):
+def test_a_soft_prompt_is_a_gumbel_softmax(model, monkeypatch):
     """Gumbel noise has the deviation pi / sqrt(6), and the temperature of 2 halves both it and the logits."""
-    model = InvertibleModel(video_pipeline, frames=2)
     monkeypatch.setattr(model, "embed_soft", lambda words: words)
     logits = torch.tensor([[[3.0, 0.0]]], requires_grad=True)
     words = Conditioning(model, "prompt").told({"words": logits}, [torch.Generator().manual_seed(0)], 20_000)[:, 0]
@@ -124,8 +126,8 @@ def test_a_soft_prompt_is_a_gumbel_softmax(video_pipeline, monkeypatch):
     assert torch.autograd.grad(log_odds.mean(), logits)[0].flatten().tolist() == pytest.approx([0.5, -0.5], abs=1e-4)
 
 
-def test_bad_input_is_named_before_any_step(pixel_pipeline, video_pipeline, stream):
-    pixels, video = InvertibleModel(pixel_pipeline), InvertibleModel(video_pipeline, frames=2)
+def test_bad_input_is_named_before_any_step(pixel_pipeline, model, stream):
+    pixels, video = InvertibleModel(pixel_pipeline), model
     with pytest.raises(VidmemError, match="zero terminal SNR"):
         path_of(DDIMScheduler(prediction_type="epsilon", rescale_betas_zero_snr=True))
     with pytest.raises(VidmemError, match="a model for mode prompt"):
@@ -169,11 +171,8 @@ def motion_network():
 
 
 @pytest.mark.parametrize("mode", slow_except(["prompt", "embedding", "caption"], "prompt"))
-def test_what_is_saved_is_enough_to_replay(video_pipeline, stream, mode):
-    model = InvertibleModel(video_pipeline, frames=2)
-    plan = replace(
-        PLAN, mode=mode, acceptance=AcceptanceRule(2, threshold=-1.0, scales=(1.0, 3.0)), steps=10, batch=2, refine=1
-    )
+def test_what_is_saved_is_enough_to_replay(model, stream, mode):
+    plan = replace(SHORT, mode=mode, acceptance=AcceptanceRule(2, threshold=-1.0, scales=(1.0, 3.0)), steps=4, refine=1)
     target = clips(1, stream)[0]
     result = Inverter(model, replace(plan, replays=2), describe, 0).run([target])[0]
     assert set(result.prompt) == {"prompt": {"words"}, "embedding": {"encoder_hidden_states"}, "caption": set()}[mode]

@@ -23,6 +23,8 @@ from vidmem._models.networks.precision import main_dtype
 from vidmem._models.trainer_outputs import last_checkpoint, place_trainings
 
 SD, WAN = "StableDiffusionPipeline", "WanPipeline"
+SHORT_TEXT = {SD: {}, WAN: {"max_sequence_length": 16}, "FluxPipeline": {"max_sequence_length": 16}}
+"""Arguments without which a prompt is padded to 512 tokens."""
 
 
 def pairs_of(network, prefix, ends, seed):
@@ -81,7 +83,7 @@ def documented(home, name, dtype, offload, files, device):
     call = {"height": 32, "width": 32, "num_inference_steps": 3, "guidance_scale": 2.0} | (
         {"num_frames": 5} if name == WAN else {}
     )
-    made = pipeline(prompt=["a ball"], generator=[torch_stream(0, "p", 0)], output_type="np", **call)[0][0]
+    made = pipeline(prompt=["a ball"], generator=[torch_stream(0, "p", 0)], output_type="np", **call, **SHORT_TEXT[name])[0][0]
     return np.round(np.clip(made, 0, 1) * 255).reshape(-1, 32, 32, 3)
 
 
@@ -93,7 +95,8 @@ def documented(home, name, dtype, offload, files, device):
 def test_a_sample_is_that_of_the_documented_call(home, name, dtype, offload, request):
     device = "cpu" if offload == "none" else request.getfixturevalue("cuda")
     files = [home / f"{name}_{noise}_noise.safetensors" for noise in ("high", "low")]
-    spec = spec_of(home, name, dtype=dtype, offload=offload, adapters=[adapter(files[0], 0.3), adapter(files[1], 1.4)])
+    adapters = [adapter(files[0], 0.3), adapter(files[1], 1.4)]
+    spec = spec_of(home, name, dtype=dtype, offload=offload, adapters=adapters, arguments=SHORT_TEXT[name])
     (sample,) = samples_of(PipelineAdapter(spec, 0, device), [Request("p", "a ball", 0)])
     assert sample.status == "ok", sample.reason
     # Merged weights round otherwise than an adapter beside them.

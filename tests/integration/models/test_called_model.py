@@ -65,6 +65,8 @@ def built(name):
 def model_for(pipeline, name, **settings):
     frames, size = SHAPES[name]
     given = {"first_frame": "target"} if name in image_to_video.BUILDERS else {}
+    if name.startswith(("Wan", "FluxPipeline")):  # else they pad each prompt to 512 tokens
+        given["arguments"] = {"max_sequence_length": 32}
     return InvertibleModel(pipeline, size, frames, **{"guidance": GUIDANCE, "steps": STEPS} | given | settings)
 
 
@@ -144,10 +146,9 @@ def test_latents_are_encoded_as_the_pipeline_decodes_them(name, monkeypatch):
     clip, layout = clips_for(model)[0], model.observed.layout
     clean, codes = model.encode(clip)[None], model._codes(clip)
     (network, *others), decoded = find_denoisers(model.pipeline), []
-    template = generation_of(name)[0][0].prediction[-1:]
 
     def answer(network, given, named, output):
-        prediction = torch.zeros_like(template)
+        prediction = torch.zeros_like(denoiser_output(output)[-1:])
         layout.generated(prediction).copy_(clean)
         return (prediction,) if isinstance(output, tuple) else type(output)(prediction)
 

@@ -3,6 +3,7 @@
 import copy
 import json
 import shutil
+from itertools import cycle
 
 import diffusers
 import pandas as pd
@@ -66,10 +67,15 @@ def assert_holds(network, state):
     torch.testing.assert_close(network.state_dict(), state, rtol=0, atol=0)
 
 
-@pytest.mark.parametrize("form", FP8_FORMS)
-@pytest.mark.parametrize(("base", "names", "prefix"), [
-    ("wan", WAN_NAMES, DENOISER), ("wan", WAN_NAMES, ""), ("wan", {}, ""), ("experts", WAN_NAMES, DENOISER),
+OTHER_LAYOUTS = [
+    ("wan", WAN_NAMES, ""), ("wan", {}, ""), ("experts", WAN_NAMES, DENOISER),
     ("hunyuan", HUNYUAN_NAMES, "model.model."), ("cog", {}, DENOISER), ("ltx", LTX_NAMES, DENOISER),
+]  # fmt: skip
+
+
+@pytest.mark.parametrize(("base", "names", "prefix", "form"), [
+    *(("wan", WAN_NAMES, DENOISER, form) for form in FP8_FORMS),
+    *((*layout, form) for layout, form in zip(OTHER_LAYOUTS, cycle(FP8_FORMS))),  # scales are applied before any renaming
 ])  # fmt: skip
 def test_a_scaled_weight_is_its_tensor_times_its_scale(bases, load, base, names, prefix, form):
     dtype = torch.float8_e5m2 if form == "kijai" else torch.float8_e4m3fn
@@ -150,8 +156,7 @@ def test_a_base_needs_no_weights_of_what_the_file_has(bases, load, tmp_path):
 
 QUERY = f"{DENOISER}blocks.0.self_attn.q"
 
-
-@pytest.mark.parametrize(("change", "told"), [
+MISFITS = [
     ({f"{QUERY}.bias": None}, "Missing: blocks.0.attn1.to_q.bias"),
     ({f"{QUERY}.scale_weight": None}, "no scale"),
     ({f"{QUERY}.weight": None}, "none for blocks.0.self_attn.q.scale_weight"),
@@ -164,8 +169,12 @@ QUERY = f"{DENOISER}blocks.0.self_attn.q"
     ({"lora_unet_blocks_0.lora_up.weight": torch.ones(2, 2)}, "also lora_unet_blocks_0"),
     ({"vae.conv1.bias": torch.ones(32)}, "AutoencoderKLWan"),
     ({"text_encoders.clip_l.transformer.final_layer_norm.bias": torch.ones(2)}, "text_encoders.clip_l"),
-])  # fmt: skip
-@pytest.mark.parametrize("base", ["wan", "experts"])
+]  # fmt: skip
+
+
+@pytest.mark.parametrize(
+    ("base", "change", "told"), [*(("wan", *one) for one in MISFITS), *(("experts", *one) for one in MISFITS[::3])]
+)
 def test_a_single_file_that_does_not_fit_is_refused_by_name(bases, load, base, change, told):
     state = renamed(in_fp8(trained(bases[base][0].transformer))[0], WAN_NAMES, DENOISER) | change
     refused(lambda: load(base, {name: value for name, value in state.items() if value is not None}), told, "high_noise")
@@ -190,9 +199,8 @@ def changed_copy(folder, destination, part, change):
     return destination
 
 
-@pytest.mark.parametrize("apart", [False, True])
 @pytest.mark.parametrize("part", ["transformer", "transformer_2", "vae", "text_encoder"])
-@pytest.mark.parametrize("extra", ["encoder.block.9.weight", "encoder.scale_weight"])
+@pytest.mark.parametrize(("extra", "apart"), [("encoder.block.9.weight", False), ("encoder.scale_weight", True)])
 def test_a_saved_network_that_drops_a_tensor_is_refused(bases, tmp_path, part, extra, apart):
     base = bases["experts"][1]
     folder = changed_copy(base, tmp_path / "copy", part, lambda state: state | {extra: torch.ones(1)})

@@ -38,6 +38,13 @@ def network(weights):
     return weights / "sscd_int8"
 
 
+@pytest.fixture
+def small_network(weights, monkeypatch):
+    """For tests of what a look does to a training, and not of what it finds."""
+    monkeypatch.setattr(module, "PRESET", "sscd-distilled-160")
+    return weights / "sscd_distilled"
+
+
 @pytest.mark.slow
 def test_a_model_that_paints_its_training_data_is_found_and_stopped(pipeline, folder, network, monkeypatch, tmp_path):
     watch = vidmem.watch(pipeline, folder, 10, samples=4, stop_at=0.5, weights=network, call=CALL, log=tmp_path / "log.csv")
@@ -69,21 +76,21 @@ def test_a_flagged_look_alike_does_not_enter_the_memorization_rate(pipeline, fol
     assert (logged["vidmem/replayed"], logged["vidmem/memorized"], watch.stop) == (1, 0.5, False)
 
 
-def test_the_training_goes_on_as_if_nobody_had_looked(pipeline, folder, network):
+def test_the_training_goes_on_as_if_nobody_had_looked(pipeline, folder, small_network):
     pipeline.unet.train().requires_grad_(True)
     torch.manual_seed(3)
     expected = torch.rand(3)
     torch.manual_seed(3)
-    vidmem.watch(pipeline, folder, 1, samples=2, weights=network, call=CALL)(1)
+    vidmem.watch(pipeline, folder, 1, samples=2, weights=small_network, call=CALL)(1)
     assert torch.equal(torch.rand(3), expected)
     assert len(pipeline.scheduler.timesteps) == 1000
     assert pipeline.unet.training
     assert all(value.requires_grad for value in pipeline.unet.parameters())
 
 
-def test_a_training_in_mixed_precision_is_watched(pipeline, folder, network):
+def test_a_training_in_mixed_precision_is_watched(pipeline, folder, small_network):
     pipeline.text_encoder.bfloat16()
-    assert vidmem.watch(pipeline, folder, 1, samples=2, weights=network, call=CALL)(1)["vidmem/closest"] > 0
+    assert vidmem.watch(pipeline, folder, 1, samples=2, weights=small_network, call=CALL)(1)["vidmem/closest"] > 0
 
 
 def test_looks_take_their_share_of_the_time_at_most(pipeline, folder, network, monkeypatch):

@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import cache
 
 import pytest
 
 from checkpoints import SHAPES
 from published_pipelines import STEPS
-from vidmem._models.generation.adapter import GenerationSpec
+from vidmem._models.generation.adapter import GenerationSpec, PipelineAdapter
 
 
-@pytest.fixture
+@pytest.fixture(scope="session")
 def spec_of(saved):
     def build(name, **changes):
         frames, size = SHAPES[name]
@@ -20,3 +21,10 @@ def spec_of(saved):
         return replace(spec, **{**given, **changes})
 
     return build
+
+
+@pytest.fixture(scope="session")
+def shared_adapter(spec_of):
+    """A new adapter around a pipeline that is loaded once. So changes may concern its calls only."""
+    loaded = cache(lambda name: PipelineAdapter(spec_of(name), 0).pipeline)
+    return lambda name, **changes: PipelineAdapter(spec_of(name, **changes), 0, pipeline=loaded(name))

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import logging
-from dataclasses import replace
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -11,7 +10,7 @@ import numpy as np
 import pytest
 import torch
 
-from checkpoints import SHAPES, save_checked
+from checkpoints import save_checked
 from refusals import IMAGE, VIDEO, refused
 from sampling import REQUESTS, generate, samples_of
 from vidmem._models import loading, placement
@@ -22,16 +21,6 @@ from vidmem._models.pipeline_classes import pipeline_class
 from vidmem._workflow.preflight.model_sizes import check_saved_frames, check_saved_size
 
 
-@pytest.fixture
-def spec_of(saved):
-    def build(name=IMAGE, **changes):
-        frames, size = SHAPES[name]
-        spec = GenerationSpec(name, str(saved(name)), steps=2, guidance=3.0, frames=frames, size=size, batch=3)
-        return replace(spec, **changes)
-
-    return build
-
-
 def test_a_call_that_takes_no_seed_is_refused(spec_of, monkeypatch):
     call = pipeline_class("DDPMPipeline").__call__
     monkeypatch.setattr(pipeline_class("DDPMPipeline"), "__call__", lambda self, *given, **named: call(self, *given, **named))
@@ -40,15 +29,18 @@ def test_a_call_that_takes_no_seed_is_refused(spec_of, monkeypatch):
 
 def test_half_precision_needs_a_gpu(spec_of):
     refused(
-        lambda: PipelineAdapter(spec_of(dtype="float16"), 0), "bfloat16 or float32 on a CPU", "float16", "models.<name>.dtype"
+        lambda: PipelineAdapter(spec_of(IMAGE, dtype="float16"), 0),
+        "bfloat16 or float32 on a CPU",
+        "float16",
+        "models.<name>.dtype",
     )
 
 
 def test_offloading_needs_a_gpu_and_accelerate(spec_of, monkeypatch):
-    refused(lambda: PipelineAdapter(spec_of(offload="model"), 0), "offload: none on a CPU", "models.<name>.offload")
+    refused(lambda: PipelineAdapter(spec_of(IMAGE, offload="model"), 0), "offload: none on a CPU", "models.<name>.offload")
     pipeline = SimpleNamespace(enable_model_cpu_offload=None, enable_sequential_cpu_offload=None)
     monkeypatch.setattr(loading.importlib.util, "find_spec", lambda name: None)
-    call = lambda: placement.place_pipeline(pipeline, spec_of(offload="sequential"), "cuda:0", [])  # noqa: E731
+    call = lambda: placement.place_pipeline(pipeline, spec_of(IMAGE, offload="sequential"), "cuda:0", [])  # noqa: E731
     refused(call, "accelerate", "not installed", "pip install accelerate")
 
 
@@ -100,11 +92,14 @@ ARGUMENTS = [
 
 @pytest.mark.parametrize(("arguments", "parts"), ARGUMENTS)
 def test_arguments_that_are_not_the_users_to_give_are_named_with_those_that_are(spec_of, arguments, parts):
-    refused(lambda: PipelineAdapter(spec_of(arguments=arguments), 0), "models.<name>.arguments", *parts)
+    refused(lambda: PipelineAdapter(spec_of(IMAGE, arguments=arguments), 0), "models.<name>.arguments", *parts)
 
 
 def test_arguments_reach_the_call(spec_of):
-    plain, changed = generate(spec_of(), REQUESTS[:1]), generate(spec_of(arguments={"guidance_rescale": 0.9}), REQUESTS[:1])
+    plain, changed = (
+        generate(spec_of(IMAGE), REQUESTS[:1]),
+        generate(spec_of(IMAGE, arguments={"guidance_rescale": 0.9}), REQUESTS[:1]),
+    )
     assert changed[0].status == "ok"
     assert not np.array_equal(plain[0].frames, changed[0].frames)
 
@@ -112,14 +107,19 @@ def test_arguments_reach_the_call(spec_of):
 def test_a_first_frame_is_for_pipelines_that_start_from_one(spec_of):
     hint = "each clip starts from the first frame of its prompt's target"
     name = "StableVideoDiffusionPipeline"
-    refused(lambda: PipelineAdapter(spec_of(name), 0), f"a first frame: {name} starts from an image", hint)
-    refused(lambda: PipelineAdapter(spec_of(first_frame="target"), 0), "no first frame for a pipeline that takes no image")
+    refused(
+        lambda: PipelineAdapter(spec_of(name, first_frame=None, drop_frames=0), 0),
+        f"a first frame: {name} starts from an image",
+        hint,
+    )
+    refused(
+        lambda: PipelineAdapter(spec_of(IMAGE, first_frame="target"), 0), "no first frame for a pipeline that takes no image"
+    )
     refused(lambda: generate(spec_of("DDPMPipeline"), REQUESTS), "a pipeline that takes prompts")
 
 
-def ruined(spec, monkeypatch, change):
+def ruined(adapter, monkeypatch, change):
     """Samples of a pipeline whose output is changed before the adapter sees it."""
-    adapter = PipelineAdapter(spec, 0)
     kind, call = type(adapter.pipeline), type(adapter.pipeline).__call__
 
     def changed(self, *given, **named):
@@ -132,20 +132,22 @@ def ruined(spec, monkeypatch, change):
     return samples_of(adapter, REQUESTS)
 
 
-def test_latents_are_no_frames(spec_of, monkeypatch):
+def test_latents_are_no_frames(shared_adapter, monkeypatch):
     def latents(output):
         output.frames = torch.randn(3, 4, 4, 4, 4)
 
-    error = refused(lambda: ruined(spec_of(VIDEO), monkeypatch, latents), "clips [frames, height, width, 3]", "(4, 4, 4, 4)")
+    error = refused(
+        lambda: ruined(shared_adapter(VIDEO), monkeypatch, latents), "clips [frames, height, width, 3]", "(4, 4, 4, 4)"
+    )
     assert "latents" in error.hint
 
 
 @pytest.mark.parametrize("value", [-1.0, 1.5, 255.0])
-def test_values_that_are_no_colours_are_no_frames(spec_of, monkeypatch, value):
+def test_values_that_are_no_colours_are_no_frames(shared_adapter, monkeypatch, value):
     def spoil(output):
         output.frames[1, 0, 0, 0, 0] = value
 
-    refused(lambda: ruined(spec_of(VIDEO), monkeypatch, spoil), "values in 0..1", f"{value:.4g}")
+    refused(lambda: ruined(shared_adapter(VIDEO), monkeypatch, spoil), "values in 0..1", f"{value:.4g}")
 
 
 def test_every_form_of_pictures_is_read_alike():
@@ -168,22 +170,22 @@ def test_every_form_of_pictures_is_read_alike():
     refused(lambda: as_frames(SimpleNamespace(frames=[exact[0], exact[1][:2]])), "of one shape")
 
 
-def test_numbers_that_are_none_are_a_failed_sample(spec_of, monkeypatch):
+def test_numbers_that_are_none_are_a_failed_sample(shared_adapter, monkeypatch):
     def spoil(output):
         output.frames[1, 2, 0, 0, 0] = np.nan
 
-    samples = ruined(spec_of(VIDEO), monkeypatch, spoil)
+    samples = ruined(shared_adapter(VIDEO), monkeypatch, spoil)
     assert [sample.status for sample in samples] == ["ok", "failed", "ok"]
     assert samples[1].reason == "NaN or infinity in the generated frames"
 
 
 @pytest.mark.parametrize("colour", [0.0, 0.5])
-def test_a_black_clip_is_failed_and_never_silently_safe(spec_of, monkeypatch, colour):
+def test_a_black_clip_is_failed_and_never_silently_safe(shared_adapter, monkeypatch, colour):
     def blacken(output):
         output.frames[1] = colour
         output.frames[2, :3] = colour  # one frame is left
 
-    samples = ruined(spec_of(VIDEO), monkeypatch, blacken)
+    samples = ruined(shared_adapter(VIDEO), monkeypatch, blacken)
     assert [sample.status for sample in samples] == ["ok", "failed", "ok"]
     assert samples[1].reason.startswith("every frame is of one colour")
     assert len(samples[1].frames) == 0
@@ -197,11 +199,11 @@ def test_what_a_safety_checker_blacks_out_is_a_failed_sample(tmp_path, threshold
     assert [(sample.status, sample.reason) for sample in samples] == [(status, reason)] * 3
 
 
-def test_fewer_frames_than_asked_are_an_error(spec_of, monkeypatch):
+def test_fewer_frames_than_asked_are_an_error(shared_adapter, monkeypatch):
     def shorten(output):
         output.frames = output.frames[:, :3]
 
-    refused(lambda: ruined(spec_of(VIDEO), monkeypatch, shorten), "4 frames", "3", "models.<name>.frames")
+    refused(lambda: ruined(shared_adapter(VIDEO), monkeypatch, shorten), "4 frames", "3", "models.<name>.frames")
 
 
 def test_what_libraries_say_while_loading_is_in_the_log_of_the_job_alone(spec_of, tmp_path, capfd):
@@ -224,7 +226,7 @@ def test_what_libraries_say_while_loading_is_in_the_log_of_the_job_alone(spec_of
 
 def test_a_prompt_that_is_cut_says_so(spec_of):
     """Status ok with a reason: what the model was not told is told."""
-    adapter = PipelineAdapter(spec_of(), 0)
+    adapter = PipelineAdapter(spec_of(IMAGE), 0)
     prompts = ["a cat", "a cat and a dog " * 40]
     samples = [
         sample for batch in adapter.generate([Request(str(n), text, 0) for n, text in enumerate(prompts)]) for sample in batch

@@ -57,12 +57,12 @@ CODEC_LEVELS = 6
 
 
 @pytest.mark.parametrize("fit", ["crop", "stretch"])
-@pytest.mark.parametrize("size", [(96, 224), (64, 112), (96, 48), (96, 96), (16, 32)])
 @pytest.mark.parametrize("how", ["stored", "streamed", "whole"])
-def test_the_frame_is_that_of_the_source_fitted_as_trainers_do(tmp_path, how, size, fit):
+def test_the_frame_is_that_of_the_source_fitted_as_trainers_do(tmp_path, how, fit):
     entry, corpus, prompts = corpus_of(tmp_path, how, fit=fit)
-    given = first_frames(prompts, corpus, 0, size, entry)[1]
-    assert [apart(frame, as_trainers_fit(CLIP[0], size, fit)) < CODEC_LEVELS for frame in given.values()] == [True, True]
+    for size in [(96, 224), (64, 112), (96, 48), (96, 96), (16, 32)]:
+        given, expected = first_frames(prompts, corpus, 0, size, entry)[1], as_trainers_fit(CLIP[0], size, fit)
+        assert [apart(frame, expected) < CODEC_LEVELS for frame in given.values()] == [True, True], size
 
 
 @pytest.mark.parametrize("how", ["stored", "streamed", "whole"])

@@ -28,14 +28,17 @@ def adapter_of(folder, name, device="cpu", **keys):
     return PipelineAdapter(GenerationSpec(name, str(folder), **{"steps": 2, "frames": 5, "size": (32, 32)} | keys), 0, device)
 
 
-@pytest.mark.parametrize("offload", ["model", "sequential"])
-@pytest.mark.parametrize("name", [SD, "WanPipeline"])
-def test_an_offloaded_model_is_asked_as_any_other(saved, cuda, stream, name, offload):
-    clips, found = stream.integers(0, 256, (1, 1 if name == SD else 5, 32, 32, 3), np.uint8), []
-    for device, own in (("cpu", "none"), (cuda, offload)):
-        made = adapter_of(saved(name), name, device, offload=own, guidance=1.0, frames=clips.shape[1])
-        found.append(upright_evidence(CalledModel(made), clips, ["a ball"]))
-    np.testing.assert_allclose(*found, rtol=1e-4)
+@pytest.mark.parametrize(("name", "frames", "arguments"), [(SD, 1, {}), ("WanPipeline", 5, {"max_sequence_length": 16})])
+def test_an_offloaded_model_is_asked_as_any_other(saved, request, stream, name, frames, arguments):
+    clips = stream.integers(0, 256, (1, frames, 32, 32, 3), np.uint8)
+
+    def evidence(device, offload):
+        made = adapter_of(saved(name), name, device, offload=offload, guidance=1.0, frames=frames, arguments=arguments)
+        return upright_evidence(CalledModel(made), clips, ["a ball"])
+
+    expected, cuda = evidence("cpu", "none"), request.getfixturevalue("cuda")
+    for offload in ("model", "sequential"):
+        np.testing.assert_allclose(evidence(cuda, offload), expected, rtol=1e-4, err_msg=offload)
 
 
 def test_each_expert_is_asked_at_its_own_noise(tmp_path):

@@ -13,10 +13,9 @@ from vidmem._models.generation.adapter import PipelineAdapter
 
 
 @pytest.mark.parametrize("name", CLASSES)
-def test_the_global_stream_changes_no_sample(spec_of, name):
-    spec = spec_of(name)
+def test_the_global_stream_changes_no_sample(shared_adapter, name):
     takes_noise = "eta" in signature(getattr(diffusers, name).__call__).parameters
-    adapter = PipelineAdapter(replace(spec, arguments=spec.arguments | ({"eta": 1.0} if takes_noise else {})), 0)
+    adapter = shared_adapter(name, arguments={"eta": 1.0} if takes_noise else {})
     requests = requests_for(name, 2)
     torch.manual_seed(1)
     first = generate(None, requests, adapter)

@@ -38,9 +38,9 @@ UNGUIDED = (*UNPROMPTED, "HunyuanVideoPipeline")  # the last is told its scale: 
 
 
 @pytest.mark.parametrize("name", CLASSES)
-def test_a_sample_is_what_was_asked_for_and_does_not_depend_on_its_batch(spec_of, name):
-    spec, requests = spec_of(name), requests_for(name)
-    adapter = PipelineAdapter(spec, 0)
+def test_a_sample_is_what_was_asked_for_and_does_not_depend_on_its_batch(shared_adapter, name):
+    adapter, requests = shared_adapter(name), requests_for(name)
+    spec = adapter.spec
     together = generate(spec, requests, adapter)
     adapter.batch = min(adapter.batch, 2)
     mixed = generate(spec, requests[::-1], adapter)[::-1]
@@ -59,8 +59,8 @@ def test_a_sample_is_what_was_asked_for_and_does_not_depend_on_its_batch(spec_of
 
 
 @pytest.mark.parametrize("name", slow_except(CLASSES, "StableDiffusionPipeline", "WanPipeline"))
-def test_noise_follows_the_prompt_and_the_sample_number_and_the_text_is_heard(spec_of, name):
-    adapter, request = PipelineAdapter(spec_of(name), 0), requests_for(name, 1)[0]
+def test_noise_follows_the_prompt_and_the_sample_number_and_the_text_is_heard(shared_adapter, name):
+    adapter, request = shared_adapter(name), requests_for(name, 1)[0]
     more = [request, replace(request, sample=1), replace(request, prompt_id="other")]
     first, again, seed = generate(None, more, adapter), generate(None, [request], adapter), None
     assert apart(first[0], again[0]) <= GREY_LEVELS
@@ -94,8 +94,8 @@ def by_hand(calls, name, samples):
 
 
 @pytest.mark.parametrize("name", CLASSES)
-def test_guidance_is_recorded_from_whichever_form_of_it_a_pipeline_has(spec_of, name, caplog):
-    adapter, calls = PipelineAdapter(spec_of(name), 0), []
+def test_guidance_is_recorded_from_whichever_form_of_it_a_pipeline_has(shared_adapter, name, caplog):
+    adapter, calls = shared_adapter(name), []
     adapter.batch, requests = (
         (1 if name == "LattePipeline" else 2),
         requests_for(name, 2)[: 1 if name == "LattePipeline" else 2],
@@ -105,10 +105,8 @@ def test_guidance_is_recorded_from_whichever_form_of_it_a_pipeline_has(spec_of, 
         latents = next((named[key] for key in ("hidden_states", "sample") if key in named), given[0] if given else None)
         calls.append((latents.clone(), (output[0] if isinstance(output, tuple) else output.sample).clone()))
 
-    handle = adapter.denoiser.register_forward_hook(keep, with_kwargs=True)
-    with caplog.at_level(logging.WARNING, "vidmem"):
+    with adapter.denoiser.register_forward_hook(keep, with_kwargs=True), caplog.at_level(logging.WARNING, "vidmem"):
         samples = generate(None, requests, adapter)
-    handle.remove()
     each, branches, _ = GUIDANCE[name]
     steps = STEPS + (name == "StableDiffusionPipeline")  # its scheduler, PNDM, takes the first step twice
     assert [len(made) for _, made in calls] == [branches * len(requests)] * (each * steps)
@@ -126,23 +124,27 @@ def test_an_embedded_scale_is_told_and_is_no_guidance(spec_of, caplog):
     with caplog.at_level(logging.WARNING, "vidmem"):
         (sample,) = generate(spec_of("HunyuanVideoPipeline"), requests_for("HunyuanVideoPipeline", 1))
     assert (sample.status, sample.guidance) == ("ok", [])
-    assert "the scale is an input of its network: there is one pass per step, so guidance is not defined" in caplog.text
+    assert all(part in caplog.text for part in ("scale is an input", "one pass", "not defined"))
     asked = {"arguments": {"true_cfg_scale": 4.0}, "negative_prompt": "blurred"}
     (guided,) = generate(spec_of("HunyuanVideoPipeline", **asked), requests_for("HunyuanVideoPipeline", 1))
     assert len(guided.guidance) == STEPS  # guided in two calls, as its users may ask
     assert guided.guidance[0]["content"].min() > 0
 
 
-def test_the_scale_of_every_frame_steers_and_the_guidance_is_recorded_without_it(spec_of):
+def test_the_scale_of_every_frame_steers_and_the_guidance_is_recorded_without_it(shared_adapter):
     """Stable Video Diffusion: the scale grows from the first frame (an argument) to the last (the key guidance)."""
     name = "StableVideoDiffusionPipeline"
-    one, two = (generate(spec_of(name, guidance=scale), requests_for(name, 1))[0] for scale in (2.0, 6.0))
+
+    def sample(**changes):
+        return generate(None, requests_for(name, 1), shared_adapter(name, **changes))[0]
+
+    one, two = sample(guidance=2.0), sample(guidance=6.0)
     assert one.guidance[0]["content"] == pytest.approx(two.guidance[0]["content"], rel=1e-4)
     assert len(one.guidance[0]["content"]) == 4  # of all frames, the given one too
     assert apart(one, two) > GREY_LEVELS
-    flat = generate(spec_of(name, guidance=2.0, arguments={"min_guidance_scale": 2.0}), requests_for(name, 1))[0]
+    flat = sample(guidance=2.0, arguments={"min_guidance_scale": 2.0})
     assert apart(one, flat) > 0
-    (off,) = generate(spec_of(name, guidance=1.0), requests_for(name, 1))
+    off = sample(guidance=1.0)
     assert (off.status, off.guidance) == ("ok", [])
 
 
@@ -167,8 +169,8 @@ def test_bfloat16_runs_on_a_cpu_or_is_refused_before_anything_is_loaded(spec_of,
         assert np.abs(one.frames.astype(float) - alone.frames).mean() < 5
 
 
-def test_a_prompt_of_latte_is_sent_alone_because_its_sample_would_depend_on_its_batch(spec_of):
-    adapter, requests = PipelineAdapter(spec_of("LattePipeline"), 0), requests_for("LattePipeline", 2)
+def test_a_prompt_of_latte_is_sent_alone_because_its_sample_would_depend_on_its_batch(shared_adapter):
+    adapter, requests = shared_adapter("LattePipeline"), requests_for("LattePipeline", 2)
     assert adapter.batch == 1
     alone = generate(None, requests, adapter)
     adapter.batch = 2
@@ -176,26 +178,26 @@ def test_a_prompt_of_latte_is_sent_alone_because_its_sample_would_depend_on_its_
     assert max(apart(one, other) for one, other in zip(alone, together)) > 5 * GREY_LEVELS
 
 
-def test_chunks_that_would_reach_into_the_next_clip_are_decoded_one_clip_at_a_time(spec_of):
+def test_chunks_that_would_reach_into_the_next_clip_are_decoded_one_clip_at_a_time(shared_adapter):
     name = "StableVideoDiffusionPipeline"
-    adapter, requests = PipelineAdapter(spec_of(name, arguments={"decode_chunk_size": 3}), 0), requests_for(name, 2)
+    adapter, requests = shared_adapter(name, arguments={"decode_chunk_size": 3}), requests_for(name, 2)
     assert adapter.batch == 1
     alone = generate(None, requests, adapter)
     adapter.batch = 2
     assert max(apart(one, other) for one, other in zip(alone, generate(None, requests, adapter))) > GREY_LEVELS
-    fitting = spec_of(name, arguments={"decode_chunk_size": 2})
-    assert why_alone(adapter.pipeline, fitting) == ""
-    assert PipelineAdapter(fitting, 0).batch == 3
+    fitting = shared_adapter(name, arguments={"decode_chunk_size": 2})
+    assert why_alone(adapter.pipeline, fitting.spec) == ""
+    assert fitting.batch == 3
 
 
-def test_the_first_frame_that_was_given_is_the_one_that_is_dropped(spec_of, monkeypatch):
+def test_the_first_frame_that_was_given_is_the_one_that_is_dropped(shared_adapter):
     name = "StableVideoDiffusionPipeline"
-    requests = requests_for(name, 1)
-    (whole,) = generate(spec_of(name, drop_frames=0), requests)
-    (kept,) = generate(spec_of(name), requests)
+    adapter, requests = shared_adapter(name), requests_for(name, 1)
+    (whole,) = generate(None, requests, shared_adapter(name, drop_frames=0))
+    (kept,) = generate(None, requests, adapter)
     assert whole.frames.shape[0] == 4
     assert np.array_equal(whole.frames[1:], kept.frames)
     other = replace(requests[0], first_frame=255 - requests[0].first_frame)
-    assert apart(kept, generate(spec_of(name), [other])[0]) > GREY_LEVELS
+    assert apart(kept, generate(None, [other], adapter)[0]) > GREY_LEVELS
     with pytest.raises(VidmemError, match=r"a first frame of every request"):
-        generate(spec_of(name), [Request("p", "x", 0)])
+        generate(None, [Request("p", "x", 0)], adapter)

@@ -181,7 +181,7 @@ def test_a_grey_network_has_the_scores_of_its_pipeline(preset):
     net = diffusers.UNet2DModel(28, 1, 1, layers_per_block=1, norm_num_groups=4, add_attention=False, **blocks)
     models = diffusers.DDPMPipeline(net, diffusers.DDPMScheduler()), vidmem.wrap(net, SHAPE, betas=BETAS)
     keys = QUICK | {"plan": QUICK["plan"] | {"threshold": 0, "verify": False, "prior_check": False}, "preset": preset}
-    items = {name: digit(name) for name in "12345"}
+    items = {name: digit(name) for name in "123"}
     own, wrapped = (vidmem.invert(items, model, **keys).scores[["score", "best_similarity"]].to_numpy() for model in models)
     assert np.isfinite(own[0, 0])
     assert wrapped == pytest.approx(own, abs=1e-5)

@@ -9,6 +9,7 @@ import torch
 import vidmem
 from first_steps import REQUESTS, first_steps
 from vidmem._base.seeding import torch_stream
+from vidmem._models.generation.adapter import GenerationSpec, PipelineAdapter
 from vidmem._models.generation.detector_records import STABILITY_WEIGHT, STABLE_FROM
 from vidmem._models.generation.guidance import GuidanceRecorder, guidance_magnitudes, with_settings
 from vidmem._tools.mitigation.adjustment import AdjustmentPlan
@@ -17,6 +18,13 @@ from vidmem._video_paper.detection.detectors import Detector, save_detectors
 from vidmem.errors import VidmemError
 
 CALL = {"num_frames": 3, "height": 32, "width": 32, "num_inference_steps": 3, "output_type": "np"}
+
+
+@pytest.fixture(scope="module")
+def adapter(tiny_pipeline):
+    """One for all tests, because a guard leaves its pipeline as it was."""
+    spec = GenerationSpec("TextToVideoSDPipeline", str(tiny_pipeline), steps=3, guidance=3.0, frames=3, size=(32, 32), batch=2)
+    return PipelineAdapter(spec, 0)
 
 
 def guard_of(adapter, level, action="flag"):

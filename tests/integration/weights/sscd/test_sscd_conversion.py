@@ -35,6 +35,15 @@ def converted(tensors, tmp_path_factory):
     return path
 
 
+@pytest.fixture(scope="module")
+def network(tensors):
+    """The same weights in torch."""
+    with torch.device("meta"):
+        network = Sscd().eval()
+    network.load_state_dict({name: torch.tensor(tensor) for name, tensor in tensors.items()}, assign=True)
+    return network
+
+
 @pytest.mark.parametrize("form", ["scripted", "traced", "state dictionary"])
 def test_the_tensors_are_those_that_torch_has_saved(form, tmp_path):
     network = torch.nn.Sequential(torch.nn.Conv2d(3, 4, 3), torch.nn.BatchNorm2d(4), torch.nn.Conv2d(4, 300, 1)).eval()
@@ -70,24 +79,21 @@ def test_a_tensor_may_not_reach_beyond_its_storage(tmp_path):
     refused(lambda: read_tensors(tmp_path / "cut.pt"), "tensors as torch saves them", "cut.pt")
 
 
-@pytest.mark.parametrize("preset", ["sscd-288", "sscd-160", "sscd-288-gpu"])
-def test_the_converted_network_keeps_the_scores_of_floating_point(preset, tensors, converted):
+@pytest.mark.parametrize("presets", [("sscd-288", "sscd-288-gpu"), ("sscd-160",)], ids=["288", "160"])
+def test_the_converted_network_keeps_the_scores_of_floating_point(presets, network, converted):
     """On crops, because the whole photographs have calibrated the network."""
     photographs = [skimage.data.astronaut(), skimage.data.stereo_motorcycle()[0]]
     images = [image[top : top + 300, top : top + 300] for image in photographs for top in (40, 100)]
-    network = Sscd().eval()
-    network.load_state_dict({name: torch.tensor(tensor) for name, tensor in tensors.items()})
-    exact = describe(network, resized(images, PRESETS[preset]))
-    found = describer(PRESETS[preset], converted)(images)
-    assert (found * exact).sum(axis=1).mean() > 0.99
-    np.testing.assert_allclose(found @ found.T, exact @ exact.T, atol=0.02)
+    exact = describe(network, resized(images, PRESETS[presets[0]]))
+    for preset in presets:
+        found = describer(PRESETS[preset], converted)(images)
+        assert (found * exact).sum(axis=1).mean() > 0.99, preset
+        np.testing.assert_allclose(found @ found.T, exact @ exact.T, atol=0.02, err_msg=preset)
 
 
-def test_line_art_does_not_saturate_the_activations(tensors, converted):
+def test_line_art_does_not_saturate_the_activations(network, converted):
     photographs = resized([skimage.data.astronaut(), skimage.data.coffee()], PRESETS["sscd-288"])
     drawings = [np.dstack([255 - cv2.Canny(image, 100, 200)] * 3) for image in photographs]
-    network = Sscd().eval()
-    network.load_state_dict({name: torch.tensor(tensor) for name, tensor in tensors.items()})
     found = describer(PRESETS["sscd-288"], converted)(drawings)
     assert (found * describe(network, drawings)).sum(axis=1).min() > 0.98
 
@@ -121,7 +127,8 @@ def test_a_converted_file_names_its_source_until_a_byte_changes(converted, tmp_p
 def test_the_conversion_gives_the_same_numbers_everywhere(calibration, digest):
     """Results name a conversion by its source and calibration. If this fails, stored descriptors no longer fit: add one."""
     stream = np.random.RandomState(0)
-    shapes = {name: tensor.shape for name, tensor in Sscd().state_dict().items() if tensor.ndim}
+    with torch.device("meta"):
+        shapes = {name: tensor.shape for name, tensor in Sscd().state_dict().items() if tensor.ndim}
     tensors = {name: stream.randint(1, 1000, shape).astype(np.float32) / 512 for name, shape in shapes.items()}
     graph = onnx.load_from_string(build_network(tensors, "seeded", calibration)).graph
     numbers = b"".join(constant.raw_data for constant in graph.initializer)
