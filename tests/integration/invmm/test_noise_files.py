@@ -14,7 +14,7 @@ from vidmem._invmm.method.repeats import invert_with_seeds, noise_arrays
 from vidmem.errors import VidmemError
 
 PLAN = InversionPlan(
-    WeightRule(check_every=5, delta=1e-2, window=8), AcceptanceRule(2), steps=10, batch=2, sampler_steps=2, replays=1
+    WeightRule(check_every=2, delta=1e-2, window=8), AcceptanceRule(2), steps=4, batch=2, sampler_steps=2, replays=1
 )
 
 

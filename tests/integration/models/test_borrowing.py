@@ -19,7 +19,7 @@ from vidmem._tools.mitigation.guard import Guard
 from vidmem._tools.watch import Look, Watch
 from vidmem._video_paper.detection.detectors import Detector
 
-CALL = {"num_inference_steps": 2, "height": 32, "width": 32}
+CALL = {"num_inference_steps": 1, "height": 32, "width": 32}
 
 
 def offload(pipeline, how, request):

@@ -65,8 +65,8 @@ def built(name):
 def model_for(pipeline, name, **settings):
     frames, size = SHAPES[name]
     given = {"first_frame": "target"} if name in image_to_video.BUILDERS else {}
-    if name.startswith(("Wan", "FluxPipeline")):  # else they pad each prompt to 512 tokens
-        given["arguments"] = {"max_sequence_length": 32}
+    if name.startswith(("Wan", "FluxPipeline", "Flux2Klein")):  # else they pad each prompt to 512 tokens
+        given["arguments"] = {"max_sequence_length": 48}
     return InvertibleModel(pipeline, size, frames, **{"guidance": GUIDANCE, "steps": STEPS} | given | settings)
 
 
