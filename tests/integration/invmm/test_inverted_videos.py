@@ -84,7 +84,7 @@ def test_similarity_of_clips_is_that_of_the_least_similar_aligned_frame(model, s
 def test_network_calls_are_those_that_were_made(model, stream):
     predict, made = model.predict, []
     model.predict = lambda noisy, times, text: made.append(len(noisy)) or predict(noisy, times, text)
-    plan = replace(SHORT, mode="caption", acceptance=AcceptanceRule(3, threshold=0.0, scales=(1.0, 3.0)), steps=4, batch=3)
+    plan = replace(PLAN, mode="caption", acceptance=AcceptanceRule(3, threshold=0.0, scales=(1.0, 3.0)), steps=10)
     results = Inverter(model, plan, describe, 0, slots=2).run(clips(3, stream))
     assert sum(result.network_calls for result in results) == sum(made)
 
