@@ -13,6 +13,8 @@ import numpy as np
 import skimage.data
 from PIL import Image
 
+from rough_flow import rough_flow
+
 MARK = "X"
 """No file here has it in its name."""
 PHOTOGRAPHS = {"cat": "chelsea", "cup": "coffee", "rocket": "rocket", "stars": "hubble_deep_field", "pilot": "astronaut"}
@@ -79,6 +81,7 @@ def write_decisions(clips: Path, labels: Path) -> Path:
     return labels
 
 
+@rough_flow()
 def outcomes(folder: Path, out: Path, weights: Path) -> dict[str, Any]:
     """Run the three commands on the folders of write_folders, and return their results as JSON holds them."""
     import vidmem

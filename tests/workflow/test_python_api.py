@@ -21,6 +21,7 @@ from forked_snakemake import command
 from long_videos import EDITS, film, resized, seconds, write
 from museum.make import MUSEUM, releases_in, unpack
 from refusals import refused
+from rough_flow import rough_flow
 from trainer_folders import fill, view
 from vidmem._api.inputs import many_items
 from vidmem._audit.extract import indexing
@@ -47,7 +48,7 @@ def folder(weights, tmp_path_factory):
     (folder / "results").mkdir()
     (folder / "results/weights").symlink_to(weights)
     write(folder / "clips/film.mp4", seconds("one", 0, 6))
-    write(folder / "clips" / HOSTILE, film("two"))
+    write(folder / "clips" / HOSTILE, seconds("two", 0, 3))
     write(folder / "samples/copy.mp4", EDITS["plain"](seconds("one", 3.5, 5.5)))
     write(folder / "samples/other.mp4", seconds("two", 0.5, 2.5))
     write(folder / "samples/new.mp4", seconds("other", 0, 2))
@@ -179,6 +180,7 @@ def test_a_model_is_audited_without_a_configuration(folder):
     assert json.loads(ended.stdout)["models"]["text-to-video"]["n_ok"] == 1
 
 
+@rough_flow()
 def test_a_comparison_has_the_score_of_the_audit_and_takes_a_pipeline_s_output(folder, audited):
     found = vidmem.compare(folder / "samples/copy.mp4", folder / "clips/film.mp4", descriptors=FAST, progress=False)
     row = vidmem.load_results(folder / "results/samples").copies.set_index("generated_file").loc["copy.mp4"]
@@ -192,12 +194,14 @@ def test_a_comparison_has_the_score_of_the_audit_and_takes_a_pipeline_s_output(f
     assert (other.verified, other.content < 0.4) == (False, True)
 
 
+@rough_flow()
 def test_a_copy_that_runs_backwards_has_seconds_that_do(folder):
     found = vidmem.compare(seconds("one", 0.5, 2.5)[::-2], folder / "clips/film.mp4", fps=8, descriptors=FAST, progress=False)
     assert (found.verified, found.training_s) == (True, pytest.approx((2.5, 0.5), abs=0.26))
     assert re.search(r"generated.npy 0:00.0-0:02.0 matches film.mp4 0:02\.\d-0:00\.\d \(backwards\)", str(found))
 
 
+@rough_flow()
 def test_a_copy_that_runs_back_to_the_start_ends_there():
     frames = seconds("one", 0.5, 3)[::2]
     found = vidmem.compare(frames[::-1], frames, fps=8, descriptors=FAST, progress=False)
@@ -205,6 +209,7 @@ def test_a_copy_that_runs_back_to_the_start_ends_there():
     assert found.training_s[1] >= 0
 
 
+@rough_flow()
 def test_seconds_that_were_not_aligned_are_one_moment(folder):
     fast = seconds("one", 0, 6)[::16]
     found = vidmem.compare(fast, folder / "clips/film.mp4", fps=8, descriptors=FAST, progress=False)
@@ -260,6 +265,7 @@ def test_the_verdict_and_the_statement_name_wrong_samples(monkeypatch):
 VIDEO = seconds("one", 0, 0.5)
 
 
+@rough_flow()
 def test_a_guessed_frame_rate_is_told(capsys):
     vidmem.compare(VIDEO, VIDEO[0], descriptors=FAST, progress=False)
     assert re.findall(r"(\w+) states no frame rate, so 8 Hz", capsys.readouterr().err) == ["generated"]

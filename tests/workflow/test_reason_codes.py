@@ -108,8 +108,8 @@ def test_derived_codes_of_duplicates_are_those_that_decide_today(runs):
 def unpack_tables(kind, release, folder):
     """Unpack only the tables and the answers of an exhibit."""
     with tarfile.open(MUSEUM / kind / f"{release}.tar.xz") as archive:
-        tables = [member for member in archive if member.name.endswith((".clips.parquet", ".csv", "duplicates.json"))]
-        archive.extractall(folder, tables, filter="data")
+        tables = (member for member in archive if member.name.endswith((".clips.parquet", ".csv", "duplicates.json")))
+        archive.extractall(folder, tables, filter="data")  # from a list, it would decompress the archive twice
 
 
 @pytest.mark.parametrize(("kind", "code"), [("audits", Code.OTHER), ("pairs", Code.NO_FILE), ("parts", Code.NO_FILE)])

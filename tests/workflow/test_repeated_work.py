@@ -18,6 +18,7 @@ from PIL import Image
 
 import vidmem
 from long_videos import FPS, film, seconds, write
+from rough_flow import rough_flow
 from vidmem._api.results import read_matches
 from vidmem._audit.extract import indexing
 from vidmem._audit.pipeline import records
@@ -34,6 +35,13 @@ from vidmem._video.images import USUAL
 
 FAST = {"descriptors": "sscd-distilled-160", "progress": False}
 TRAINING = {"one.mp4": lambda: seconds("one", 0, 12), "two.mp4": lambda: film("two")}
+
+
+@pytest.fixture(scope="module", autouse=True)
+def cheap_flow():
+    """Work is counted here, however good the flow is."""
+    with rough_flow():
+        yield
 
 
 @pytest.fixture(scope="module")

@@ -12,6 +12,7 @@ from PIL import Image
 
 import vidmem
 from long_videos import write
+from rough_flow import rough_flow
 from sweeps import slow_except
 from trainer_folders import fill, listed, pan, read_all, view
 from vidmem._audit.extract import descriptors, flow
@@ -46,11 +47,23 @@ def break_calls(monkeypatch, owner, name, error, fails):
     return calls
 
 
-@pytest.fixture
-def pair(tmp_path):
-    write(tmp_path / "training.mp4", pan(0, 20))
-    write(tmp_path / "sample.mp4", pan(0, 16))
-    return tmp_path / "sample.mp4", tmp_path / "training.mp4"
+@pytest.fixture(scope="module", autouse=True)
+def cheap_flow():
+    """Faults are raised around the flow, however good it is."""
+    with rough_flow():
+        yield
+
+
+@pytest.fixture(scope="module")
+def pair(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("pair")
+    return write(folder / "sample.mp4", pan(0, 16)), write(folder / "training.mp4", pan(0, 20))
+
+
+@pytest.fixture(scope="module")
+def expected(pair):
+    """The comparison without a fault."""
+    return vidmem.compare(*pair, **FAST)
 
 
 @pytest.mark.parametrize("step", FAULTS)
@@ -63,8 +76,7 @@ def test_a_lasting_fault_stops_a_call_and_is_not_cached(pair, tmp_path, monkeypa
 
 
 @pytest.mark.parametrize("step", ["opening", "decoding", "flow"])
-def test_a_passing_fault_changes_no_result(pair, monkeypatch, step):
-    expected = vidmem.compare(*pair, **FAST)
+def test_a_passing_fault_changes_no_result(pair, expected, monkeypatch, step):
     calls = break_calls(monkeypatch, *FAULTS[step][:3], lambda number: number == 2)
     assert (vidmem.compare(*pair, **FAST).matches.equals(expected.matches), len(calls) > 2) == (True, True)
 

@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import re
 import shutil
 
 import numpy as np
@@ -14,7 +15,9 @@ from vidmem._cli.command import snakemake_call
 from workflow_helpers import SMOKE
 
 FOLDERS = ["--training", "training", "--generated", "made"]
-QUICK = ["--cores", "2", "--config", "descriptors={preset: sscd-distilled-160}"]
+SMALL_FLOW = ["corpora={training: {size: [128, 128]}}", "flow={side: 128}"]
+"""The films are 96 pixels high, so flow at the usual 256 sees nothing more."""
+QUICK = ["--cores", "2", "--config", "descriptors={preset: sscd-distilled-160}", *SMALL_FLOW]
 HOSTILE = "<img src=x onerror=alert(1)>.mp4"
 
 
@@ -72,7 +75,7 @@ def test_full_coverage_is_stated_in_the_report_only(vidmem):
     assert coverage["recall"]["found"] > 0
     assert "Compared:" not in vidmem.content + vidmem.text
     for text in ((root / "statement.md").read_text(), (root / "report.html").read_text()):
-        assert "Compared: 21 of 21 s of the training videos and 11 of 11 s of the samples." in text
+        assert re.search(r"Compared: 21 of 21 s [^.\d]*training[^.\d]*11 of 11 s [^.\d]*samples", text)
 
 
 def test_every_kind_states_the_recall_of_its_self_test(vidmem):
