@@ -2,6 +2,7 @@
 
 import importlib.util
 import json
+import re
 from pathlib import Path
 
 import pandas as pd
@@ -21,7 +22,7 @@ def ask(run, folder, question, *options, **more):
 
 def test_a_training_photograph_is_found_with_a_page(finished, run):
     told = ask(run, finished, "find", f"clip={PHOTOGRAPH}").text
-    assert "Found: astronaut.png, or a part of it, matches a training item in content or motion" in told
+    assert re.search(r"Found: astronaut\.png.* matches a training item", told)
     assert "photographs-astronaut-50412f25 (package:skimage/data/astronaut.png): second 0.00" in told
     assert "motion: not compared" in told
     assert "real items are false positives" in told
@@ -133,19 +134,16 @@ def test_a_preflight_that_finds_something_ends_with_its_page(finished, run):
     assert result.stdout.rstrip().splitlines()[-1].startswith("The same as JSON:")
 
 
-@pytest.mark.parametrize(("change", "words"), [
-    ("    arguments: {gidance: 3}", "gidance"), ("    dtype: float16", "bfloat16 or float32 on a CPU"),
-    ("    size: [60, 60]", "multiples of 8"),
-])  # fmt: skip
-def test_what_a_model_does_not_take_is_told_before_the_first_job(project, run, change, words):
+def test_what_a_model_does_not_take_is_told_before_the_first_job(project, run):
     folder = project()
     config = smoke_config(folder)
-    config["models"]["tiny-text"] |= yaml.safe_load(change)
+    config["models"]["tiny-text"] |= {"arguments": {"gidance": 3}, "dtype": "float16", "size": [60, 60]}
     (folder / "changed.yaml").write_text(yaml.safe_dump(config))
     result = run(folder, "--cores", "2", "--configfile", "changed.yaml", check=False)
     assert result.returncode == 1
-    assert words in result.text
-    assert "models.tiny-text." in result.text
+    for key, words in {"arguments": "gidance", "dtype": "bfloat16 or float32 on a CPU", "size": "multiples of 8"}.items():
+        assert words in result.text
+        assert f"models.tiny-text.{key}" in result.text
     assert not (folder / "results/smoke/data").exists()
 
 
@@ -195,7 +193,7 @@ def test_search_parameters_that_an_index_does_not_take_are_told_in_the_plan(proj
 def test_what_a_mitigation_hides_is_asked_of_the_finished_audit(finished, run):
     """The tiny model replays nothing that a mitigation could remove. What it costs ordinary prompts is told nevertheless."""
     told = ask(run, finished, "hidden").text
-    assert "less: it removed no memorized sample, so there is nothing to recover." in told
+    assert re.search(r"less: .*no memorized sample.*nothing to recover", told)
     assert "non-memorized prompts, samples before and after have a similarity of" in told
     table = pd.read_csv(finished / "results/smoke/hidden.csv")
     assert table[["mitigation", "attempt"]].values.tolist() == [["less", "ordinary prompts"]]

@@ -3,6 +3,7 @@
 import os
 import re
 import shlex
+from functools import cache
 
 import pytest
 import yaml
@@ -28,6 +29,12 @@ def test_documented_calls_have_their_options_targets_and_configurations(monkeypa
         assert {*asked.targets, *asked.forcerun} - {"results/default/verdict.json"} <= rules, call
 
 
+@cache
+def check_with_snakemake(*words):
+    """Most commands leave the same words to Snakemake, which builds its parser anew for each call."""
+    parse_args([*words])
+
+
 @pytest.mark.parametrize("command", RELEASED["commands"])
 def test_documented_commands_are_understood(command):
     words = shlex.split(command)[1:]
@@ -35,7 +42,7 @@ def test_documented_commands_are_understood(command):
     assert given.command == (words[0] if words[0] in COMMANDS else "audit")
     if given.command in SUBJECTS:
         assert given.subject == words[1]
-    parse_args([*given.rest, "--", *given.targets])
+    check_with_snakemake(*given.rest, "--", *given.targets)
 
 
 def test_every_rule_and_file_can_be_asked_for(smoke, run):

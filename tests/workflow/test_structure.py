@@ -40,6 +40,17 @@ def planned_jobs(text):
     return [(rule, dict(re.findall(r"^    (\w+): (.*)$", fields, re.M))) for rule, fields in jobs]
 
 
+def jobs_behind(target, jobs):
+    """The planned job that makes a file, and all that it waits for."""
+    makers = {path: job for job in jobs for path in job[1].get("output", "").split(", ") if path}
+    found, wanted = [], [makers[target]]
+    while wanted:
+        if (job := wanted.pop()) not in found:
+            found.append(job)
+            wanted += [makers[path] for path in job[1].get("input", "").split(", ") if path in makers]
+    return found
+
+
 def test_a_file_of_rules_has_rules_and_no_function():
     texts = {path.name: path.read_text() for path in (ROOT / "rules").glob("*.smk")}
     assert [name for name, text in texts.items() if not re.search(r"^rule ", text, re.M)] == ["library.smk"]
@@ -82,14 +93,14 @@ def test_an_audit_without_samples_has_only_the_exhibits_of_invmm(project, run):
 
 
 def test_the_jobs_behind_an_answer_come_before_all_others(project, run):
-    folder = project()
+    jobs = planned_jobs(run(project(), *DRY, "--config", "coverage=whole", "--", "all").text)
 
-    def priorities(target):
-        jobs = planned_jobs(run(folder, *DRY, "--config", "coverage=whole", "--", target).text)
-        working = [(rule, fields) for rule, fields in jobs if not rule.startswith(("fetch_", "list_shards"))]
+    def priorities(target=None):
+        planned = jobs_behind(target, jobs) if target else jobs
+        working = [(rule, fields) for rule, fields in planned if not rule.startswith(("fetch_", "list_shards"))]
         return {(rule, fields.get("wildcards")): int(fields.get("priority", 0)) for rule, fields in working}
 
-    everything = priorities("all")
+    everything = priorities()
     for answer in ("content.txt", "verdict.json"):
         behind = priorities(f"results/default/{answer}")
         least = min(behind.values())
