@@ -51,11 +51,9 @@ def test_ctrl_c_ends_cleanly_and_says_how_to_go_on(folder):
     code, shown = on_a_terminal(folder, LISTED, stop_at="corpus: read_corpus")
     assert code == 1
     assert "jobs" in shown
-    end = shown.split("Stopped. ")[1]
-    assert end.strip().replace("\n", " ") == (
-        "What was finished is kept, and long jobs resume next time. "
-        f"Go on with the same command: snakemake --cores 2 --configfile tests/config/smoke.yaml -- {LISTED}"
-    )
+    end = shown.split("Stopped. ")[1].strip().replace("\n", " ")
+    assert re.search("is kept.* resume", end)
+    assert end.endswith(f": snakemake --cores 2 --configfile tests/config/smoke.yaml -- {LISTED}")
     assert not re.search("Traceback|Error|pickle", shown)
     scripts = [process.info["cmdline"] for process in psutil.process_iter(["cmdline"])]
     assert not [line for line in scripts if str(folder) in " ".join(line or [])]

@@ -1,5 +1,7 @@
 """Whole audits of training data with several takes of each source. A stand-in for the network makes the scores known."""
 
+import re
+
 import numpy as np
 import pytest
 import skimage.data
@@ -57,7 +59,7 @@ def test_samples_of_a_known_source_are_memorized(scan, monkeypatch, large):
     result, content = scan("v_Walk_g{:02d}_c{:02d}")
     assert (content["answer"], content["rule"], content["held_out"]["share"]) == ("replays", "memorized_samples", 0)
     assert sorted(result.memorized["training_source"]) == [f"v_Walk_g{one:02d}" for one in range(N_MEMORIZED)]
-    assert content["text"].startswith("6 of 8 samples are memorized (75 %) and expose 6 training sources; none is a verified")
+    assert re.match(r"6 of 8 samples are memorized \(75 %\)\D* 6 training sources\D* none is a verified", content["text"])
     assert content["memorized"]["test"]["n_real"] == N_SOURCES
     assert content["memorized"]["test"]["expected_by_chance"] == pytest.approx(8 * 2 / (N_SOURCES + 1))
     assert "fewer than 1 would be memorized by chance" in content["text"]

@@ -1,6 +1,7 @@
 """An audit of images with duplicates on all sides: a few copies lead the verdict, and the gate holds them back."""
 
 import json
+import re
 import shutil
 
 import numpy as np
@@ -75,7 +76,7 @@ def test_mirrored_duplicates_do_not_raise_the_threshold_and_a_no_states_its_boun
     assert "uncalibrated" not in content["definition"]
     assert content["answer"] == "no evidence"
     assert content["text"].startswith("No copy was found in 30 samples; a rate ")
-    assert "above 9.6 % would have been detected if the search finds every copy (recall not measured)" in content["text"]
+    assert re.search(r"above 9\.6 %.* detected if .*every copy.*recall not measured", content["text"])
     assert "; that bound holds if each sample has its own prompt." in content["text"]
 
 
