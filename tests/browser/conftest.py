@@ -6,6 +6,17 @@ import pytest
 from firefox import running_firefox
 from playwright.sync_api import sync_playwright
 
+UNUSED_FEATURES = [
+    # For every window, Chromium would load the pages of its address bar and start a spare process.
+    "WebUIOmniboxPopup", "WebUIOmniboxAimPopup", "PreloadTopChromeWebUI", "SpareRendererForSitePerProcess",
+    # This list replaces Playwright's own, so it repeats what matters of that.
+    "AimEnabled", "AvoidUnnecessaryBeforeUnloadCheckSync", "DestroyProfileOnBrowserClose", "LensOverlay", "MediaRouter",
+    "NetworkTimeServiceQuerying", "OptimizationHints", "PaintHolding", "PreconnectToSearch", "ThirdPartyStoragePartitioning",
+]  # fmt: skip
+OPTIONS = ["--no-sandbox", f"--disable-features={','.join(UNUSED_FEATURES)}", "--host-resolver-rules=MAP * ~NOTFOUND"]
+SMALL_WINDOW = {"width": 800, "height": 600}
+"""Drawing a frame and taking a screenshot cost by the pixel."""
+
 
 @pytest.fixture(scope="session")
 def browser():
@@ -13,7 +24,7 @@ def browser():
     if path is None:
         pytest.skip("no Chromium: install the package chromium")
     with sync_playwright() as running:
-        started = running.chromium.launch(executable_path=path, args=["--no-sandbox"])
+        started = running.chromium.launch(executable_path=path, args=OPTIONS)
         yield started
         started.close()
 
@@ -56,7 +67,7 @@ def new_tab(browser_name, request):
         for tab in tabs:
             tab.close()
         return
-    context = request.getfixturevalue("browser").new_context(reduced_motion="reduce")
+    context = request.getfixturevalue("browser").new_context(reduced_motion="reduce", viewport=SMALL_WINDOW)
     errors = []
     context.on("weberror", lambda error: errors.append(str(error.error)))
 

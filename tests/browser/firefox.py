@@ -21,6 +21,7 @@ START_S = 120
 PREFERENCES = {
     "marionette.port": 0,  # a free one, which Firefox writes into its profile
     "ui.prefersReducedMotion": 1,  # the viewer then waits for a key before it plays
+    "dom.ipc.processPrelaunch.enabled": False,  # no spare processes
     # Nothing leaves the machine: Firefox resolves no name, and asks none of Mozilla's services.
     "network.dns.disabled": True,
     "network.trr.mode": 5,
@@ -76,6 +77,11 @@ class Firefox:
             length += digit
         return json.loads(self._answers.read(int(length)))
 
+    @property
+    def first_tab(self) -> Tab:
+        """The tab with which Firefox has started."""
+        return Tab(self, self._first_tab)
+
     def new_tab(self, address: str) -> Tab:
         """Open an address in a window of its own, because a tab in the background draws nothing."""
         self.ask("WebDriver:SwitchToWindow", handle=self._first_tab)
@@ -103,6 +109,9 @@ class Tab:
     def screenshot(self) -> bytes:
         """What the window shows, as a PNG."""
         return base64.b64decode(self._ask("WebDriver:TakeScreenshot", full=False)["value"])
+
+    def goto(self, address: str) -> None:
+        self._ask("WebDriver:Navigate", url=address)
 
     def reload(self) -> None:
         self._ask("WebDriver:Refresh")

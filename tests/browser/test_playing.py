@@ -90,11 +90,12 @@ def test_a_browser_without_a_decoder_says_why_a_picture_is_empty(firefox_program
     h264, vp9 = (write_numbered(tmp_path / name, NUMBERS) for name in ("clip.mp4", "clip.webm"))
     (tmp_path / "profile").mkdir()
     with running_firefox(firefox_program, tmp_path / "profile", {"media.mp4.enabled": False}) as firefox:
+        tab = firefox.first_tab
         for with_previews in (True, False):
-            tab = firefox.new_tab(page_of_files(vp9, h264, [1, 1, 3, 1], with_previews).as_uri())
-            assert eventually(lambda tab=tab: "cannot play H.264" in text_of(tab, "#pair-words"), True)
+            tab.goto(page_of_files(vp9, h264, [1, 1, 3, 1], with_previews).as_uri())
+            assert eventually(lambda: "cannot play H.264" in text_of(tab, "#pair-words"), True)
             assert "report.pairs" not in text_of(tab, "#pair-words")  # more previews would not help
-        tab = firefox.new_tab(page_of_files(vp9, vp9, [1, 1, 3, 1]).as_uri())
+        tab.goto(page_of_files(vp9, vp9, [1, 1, 3, 1]).as_uri())
         shows_frames(tab, (0, 2.875), (48, 71))
         assert "H.264" not in text_of(tab, "#pair-words")
 

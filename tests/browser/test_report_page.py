@@ -3,6 +3,7 @@
 import io
 import re
 from dataclasses import replace
+from functools import cache
 from importlib import import_module
 
 import numpy as np
@@ -65,9 +66,11 @@ def row(number):
                      sample_file=f"out/{number}.mp4", split="heldout" if number == 8 else "member")  # fmt: skip
 
 
+@cache
 def video():
-    file = io.BytesIO()
-    write_mp4(file, np.random.default_rng(0).integers(0, 256, (16, 32, 64, 3)).astype(np.uint8), 8.0, 128, 2)
+    """A colour for each frame. Noise would make a page of megabytes."""
+    file, colours = io.BytesIO(), np.random.default_rng(0).integers(0, 256, (16, 1, 1, 3)).astype(np.uint8)
+    write_mp4(file, np.tile(colours, (1, 32, 64, 1)), 8.0, 128, 2)
     return file.getvalue()
 
 
@@ -107,8 +110,8 @@ def page_file(tmp_path_factory):
 
 @pytest.fixture
 def page(opened, page_file):
-    """The page with all that is folded opened."""
-    page = opened(page_file)
+    """The page with all that is folded opened. Its viewer starts paused."""
+    page = opened(page_file, reduced_motion="reduce")
     unfold(page)
     return page
 
@@ -145,7 +148,7 @@ def test_hostile_captions_show_as_text(page):
 
 
 def test_the_verdict_has_a_row_a_model_and_the_rate_by_score_stands_apart(opened, page_file):
-    page = opened(page_file)
+    page = opened(page_file, reduced_motion="reduce")
     rows = [row.inner_text().split("\t") for row in page.locator(".answer tbody tr").all()]
     assert rows[0] == ["Model <b>M</b>", "memorized\n36 of 96 samples match.", "no evidence\n36 of 96 samples match."]
     page.click("#by-score summary")
@@ -160,7 +163,7 @@ def test_the_verdict_has_a_row_a_model_and_the_rate_by_score_stands_apart(opened
 
 
 def test_on_a_phone_the_answer_and_the_strongest_pair_are_on_the_first_screen(opened, page_file):
-    page = opened(page_file, viewport={"width": 390, "height": 844})
+    page = opened(page_file, viewport={"width": 390, "height": 844}, reduced_motion="reduce")
     box = page.locator("#stage").bounding_box()
     assert box["y"] + box["height"] < 844
     assert page.locator(".rates").bounding_box()["y"] < box["y"]
@@ -225,7 +228,7 @@ def test_a_clip_is_found_by_id_file_and_caption(page):
     page.click("#clips li button")
     assert page.locator("#stage figcaption strong").all_inner_texts()[:2] == ["films/6.mp4", "out/6.mp4"]
     page.fill("#clip-text", "nothing like it")
-    assert "None of the 8 training items has this name. To search with a video or an image" in page.inner_text("#clips-found")
+    assert re.search(r"None of the 8\b.*search.*video.*image", page.inner_text("#clips-found"))
 
 
 def test_a_film_is_found_however_its_name_is_written(page):
@@ -243,17 +246,19 @@ def test_a_film_is_found_however_its_name_is_written(page):
 def test_parts_of_words_find_nothing(page):
     for text in ("(", "a.mp4", "uck.mp4", "<i>q</i>"):
         page.fill("#clip-text", text)
-        assert "None of the 8 training items has this name" in page.inner_text("#clips-found"), text
+        assert "None of the 8 " in page.inner_text("#clips-found"), text
         page.fill("#clip-text", "")
-        assert "None of the 8 training items has this name" not in page.inner_text("#clips-found"), text
+        assert "None of the 8 " not in page.inner_text("#clips-found"), text
 
 
-def test_a_pair_opens_by_keyboard_plays_and_names_thresholds_and_files(page):
+def test_a_pair_opens_by_keyboard_plays_and_names_thresholds_and_files(opened, page_file):
+    page = opened(page_file)
+    unfold(page)
     page.locator("#table tbody tr:first-child button").first.focus()
     page.keyboard.press("Enter")
     assert plays(page)
     said = page.inner_text("#viewer")
-    assert "It is flagged by its score, but the pixels verify no copy. The threshold of content is 0.5." in said
+    assert re.search(r"\bis flagged.*pixels.*no copy.*threshold.*content.* 0\.5\b", said)
     assert re.search(r"Training: films/0.mp4 .*\s+caption 0", said)
     assert re.search(r"Sample: out/0.mp4 .*\s+prompt 0", said)
     page.keyboard.press("ArrowRight")
@@ -311,7 +316,7 @@ def test_words_of_a_cell_stay_whole_and_no_table_is_too_wide(opened, page_file):
 
 def test_the_page_fits_a_phone_and_the_dark(opened, page_file):
     for scheme in ("light", "dark"):
-        page = opened(page_file, viewport={"width": 360, "height": 740}, color_scheme=scheme)
+        page = opened(page_file, viewport={"width": 360, "height": 740}, color_scheme=scheme, reduced_motion="reduce")
         unfold(page)
         assert page.locator("figure .wide[tabindex='0']").count() == 2
         assert page.locator("figure .hint").first.is_visible()

@@ -18,6 +18,7 @@ from long_videos import seconds, write
 from sweeps import slow_except
 
 QUICK = ["--cores", "2", "--config", "descriptors={preset: sscd-distilled-160}"]
+QUICK += ["flow={side: 128}", "controls={clips: 0, twins: 0, camera: 0, scenes: 0}"]  # the reviews are of content
 AUDIT = ["audit", "--training", "clips", "--generated", "samples", *QUICK]
 HOSTILE = "=<img src=x onerror=alert(1)> #1.mp4"
 
@@ -91,7 +92,7 @@ def test_a_mirrored_copy_cancels_out_after_registration_from_sources_and_from_pr
 
 def review(opened, folder):
     """Decide on two pairs, with an undo and reloads in between, and run the audit again."""
-    page = opened(folder / "results/samples/first.html")
+    page = opened(folder / "results/samples/first.html", reduced_motion="reduce")
     go_to(page, HOSTILE)
     page.keyboard.press("c")
     page.reload()
@@ -119,7 +120,7 @@ def test_a_review_changes_the_answer(opened, folder, first):
     assert "A person decided on 2 pairs, and changed 2." in " ".join(again.stdout.split())
     (model,) = vidmem.load_results(folder / "results/samples").verdict["models"].values()
     assert (model["content"]["verified"]["n"], len(model["replayed"]["content"])) == (0, 1)
-    page = opened(folder / "results/samples/report.html")
+    page = opened(folder / "results/samples/report.html", reduced_motion="reduce")
     assert model["content"]["text"] in page.inner_text(".copies")
     assert "b.mp4 and two.mp4: same scene, not copy." in page.inner_text(".reviewed")
     assert page.inner_text("#progress") == "2 decided. The answer on this page includes them."
