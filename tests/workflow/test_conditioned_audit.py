@@ -43,7 +43,7 @@ def test_supplied_clips_that_freeze_or_pan_their_input_are_no_copies(run, weight
         pd.DataFrame(rows).to_csv(tmp_path / f"{model}.csv", index=False)
     sources = [{"name": split, "kind": "folder", "path": split, "split": split} for split in ("member", "heldout")]
     config = {
-        "coverage": coverage, "descriptors": {"preset": "sscd-distilled-160"},
+        "coverage": coverage, "descriptors": {"preset": "sscd-distilled-160"}, "flow": {"side": 128},  # content is asked
         "corpora": {"own": {"size": [96, 96], "sources": sources}},
         "models": {model: {"kind": "files", "corpus": "own", "path": f"{model}.csv"} for model in lists},
     }  # fmt: skip

@@ -234,13 +234,14 @@ def test_an_audit_of_images_has_the_groups_and_follows_the_decisions_of_duplicat
     clips = pd.read_parquet(folder / "results/images-duplicates/data/corpus-training/0.clips.parquet")
     first, second = contents_of(clips[~clips["provenance"].str.contains("cat.png")]).values()
     (folder / "apart.csv").write_text(f"first,second,label,kind\n{first},{second},same scene,content\n")
-    for labels, group in (("none", "coffee.png"), ("apart.csv", "")):
-        ended = command(folder, "audit", "--training", "images", "--generated", "drawn", "--labels", labels, *QUICK)
+    audit, to_fix = ["audit", "--training", "images", "--generated", "drawn"], "results/drawn/tables/training_to_fix.csv"
+    for labels, targets, group in (("none", [to_fix], "coffee.png"), ("apart.csv", [], "")):
+        ended = command(folder, *audit, *targets, "--labels", labels, *QUICK)
         assert ended.returncode == 0, ended.stderr
-        assert {*pd.read_csv(folder / "results/drawn/tables/training_to_fix.csv", keep_default_na=False)["group"]} == {group}
+        assert {*pd.read_csv(folder / to_fix, keep_default_na=False)["group"]} == {group}
     assert {*pd.read_csv(folder / "results/drawn/tables/versions.csv")["training_file"]} == {"a.jpg", "coffee.png"}
     section = (folder / "results/drawn/report.html").read_text().partition('id="versions"')[2].partition("</section>")[0]
     assert ("is in training 2 times" in section, section.count("<img")) == (True, 2)
     assert ", 2x in training" in (folder / "results/drawn/figures/fig3_image_panel.svg").read_text()
-    found = command(folder, "find", "drawn/copy.jpg", "results/drawn/audit.yaml")
+    found = command(folder, "find", "drawn/copy.jpg", "results/drawn/audit.yaml", *QUICK)
     assert "which is in training 2 times" in " ".join(found.stdout.split()), found.stderr

@@ -11,7 +11,7 @@ import vidmem
 from forked_snakemake import command
 
 OPTIONS = "--training train --generated out --name Lora_v2 --cores 2".split()
-QUICK = ["--config", "descriptors={preset: sscd-distilled-160}"]
+QUICK = ["--config", "descriptors={preset: sscd-distilled-160}", "controls={clips: 0, twins: 0, camera: 0, scenes: 0}"]
 
 
 def test_answers_follow_the_samples(weights, tmp_path):
@@ -22,7 +22,7 @@ def test_answers_follow_the_samples(weights, tmp_path):
         (tmp_path / folder).mkdir()
     (tmp_path / "results/weights").symlink_to(weights)
     for name in ("train/astronaut", "train/coffee", "out/chelsea"):
-        Image.fromarray(getattr(data, name.partition("/")[2])()).reduce(2).save(tmp_path / f"{name}.png")
+        Image.fromarray(getattr(data, name.partition("/")[2])()).reduce(4).save(tmp_path / f"{name}.png")
     root = tmp_path / "results/Lora_v2"
     assert run("audit", "--fail-on-inconclusive").returncode == 0
     shutil.copy(root / "verdict.json", tmp_path / "old.json")

@@ -54,7 +54,7 @@ def test_the_commands_on_folders_try_no_connection(asked, tmp_path, root, weight
     write(tmp_path / "clips/two.mp4", seconds("two", 0, 2))
     write(tmp_path / "samples/copy.mp4", EDITS["plain"](seconds("one", 3, 5)))
     quick = ["--cores", "1", "--config", "descriptors={preset: sscd-distilled-160}"]
-    of_audit = [*quick, "controls={clips: 1, twins: 0, camera: 0, scenes: 0}", "motion={threshold: 0.99}"]
+    of_audit = [*quick, "controls={clips: 1, twins: 0, camera: 0, scenes: 0}", "motion={threshold: 0.99}", "flow={side: 128}"]
     commands = [
         ["audit", "--training", "clips", "--generated", "samples", *of_audit],
         ["find", "samples/copy.mp4", *of_audit],
