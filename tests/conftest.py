@@ -12,6 +12,7 @@ from pathlib import Path
 
 if "PYTEST_XDIST_WORKER" in os.environ:  # threads of one process do not stand in the way of another
     os.environ |= {"OMP_NUM_THREADS": "1", "OMP_WAIT_POLICY": "passive", "OPENBLAS_THREAD_TIMEOUT": "4"}
+    os.environ["OPENCV_FOR_THREADS_NUM"] = "1"
     gc.disable()  # loading the libraries makes a million objects that stay; see pytest_collection_finish
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "workflow_scripts"))

@@ -78,7 +78,7 @@ def forget_library() -> None:
     """Let this fork import vidmem anew."""
     for name in [name for name in sys.modules if name.partition(".")[0] == "vidmem"]:
         del sys.modules[name]
-    sys.meta_path[:] = [finder for finder in sys.meta_path if not type(finder).__module__.startswith("vidmem")]
+    sys.meta_path[:] = [finder for finder in sys.meta_path if not finder.__module__.startswith("vidmem")]
 
 
 def sizes_and_dates(folder: Path | str) -> dict:

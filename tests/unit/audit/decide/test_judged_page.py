@@ -76,4 +76,4 @@ def test_the_first_row_that_applies_gives_the_columns_of_every_pair(root: Path) 
 
 
 def test_the_page_states_the_score_from_which_pixels_are_tested(root: Path) -> None:
-    assert f"from a score of {MIN_TESTED_SCORE}." in section(root)
+    assert re.search(rf"tested, from .* of {MIN_TESTED_SCORE}\.", section(root))
