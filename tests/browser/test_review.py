@@ -17,7 +17,7 @@ from forked_snakemake import command
 from long_videos import seconds, write
 from sweeps import slow_except
 
-QUICK = ["--cores", "2", "--config", "descriptors={preset: sscd-distilled-160}"]
+QUICK = ["--cores", "1", "--config", "descriptors={preset: sscd-distilled-160}"]
 QUICK += ["flow={side: 128}", "controls={clips: 0, twins: 0, camera: 0, scenes: 0}"]  # the reviews are of content
 AUDIT = ["audit", "--training", "clips", "--generated", "samples", *QUICK]
 HOSTILE = "=<img src=x onerror=alert(1)> #1.mp4"
@@ -38,7 +38,7 @@ def folder(weights, tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def first(folder):
-    ended = command(folder, *AUDIT, "--json")
+    ended = command(folder, *AUDIT, "--json", VIDMEM_CACHE=str(folder / "cache"))
     assert ended.returncode == 0, ended.stderr
     shutil.copy(folder / "results/samples/report.html", folder / "results/samples/first.html")
     return ended
@@ -109,7 +109,7 @@ def review(opened, folder):
     saved(page, folder / "decisions.csv")
     assert "'=<img" in (folder / "decisions.csv").read_text()
 
-    again = command(folder, *AUDIT, "--labels", "decisions.csv", "--fail-on-copies")
+    again = command(folder, *AUDIT, "--labels", "decisions.csv", "--fail-on-copies", VIDMEM_CACHE=str(folder / "cache"))
     assert again.returncode == 0, again.stderr
     return again
 

@@ -22,8 +22,8 @@ def audited(run, weights, folder, config):
     (folder / "results").mkdir(exist_ok=True)
     (folder / "results/weights").symlink_to(weights)
     (folder / "own.yaml").write_text(yaml.safe_dump({"run": "own", **FEW, **config}))
-    targets = ["results/own/verdict.json", "results/own/tables/matches.csv"]
-    run(folder, "--snakefile", str(ROOT / "Snakefile"), "--cores", "2", "--configfile", "own.yaml", "--", *targets)
+    targets = ["results/own/verdict.json", "results/own/content.csv"]
+    run(folder, "--snakefile", str(ROOT / "Snakefile"), "--cores", "1", "--configfile", "own.yaml", "--", *targets)
     return json.loads((folder / targets[0]).read_text())["models"], pd.read_csv(folder / targets[1]).query("kind == 'content'")
 
 

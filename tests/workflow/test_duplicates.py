@@ -22,7 +22,7 @@ from vidmem._video.keyframes import keyframes
 from vidmem.errors import VidmemError
 
 FAST = {"descriptors": "sscd-distilled-160", "progress": False, "cache": False}
-QUICK = ["--cores", "2", "--config", "descriptors={preset: sscd-distilled-160}"]
+QUICK = ["--cores", "1", "--config", "descriptors={preset: sscd-distilled-160}"]
 HOSTILE = "<img src=x onerror=alert(1)>.mp4"
 
 
@@ -175,18 +175,19 @@ def test_swapped_names_move_no_footage_and_an_archive_is_no_side_file(tmp_path):
 
 
 def test_a_split_leaves_out_what_another_set_has_and_names_what_it_placed_earlier(tmp_path):
+    cached = FAST | {"cache": tmp_path / "cache"}  # the splits read the same videos
     for name in ("one", "two", "other"):
         write(tmp_path / f"clips/{name}.mp4", seconds(name, 0, 2))
     write(tmp_path / "test/other.mp4", seconds("two", 0, 2)[:, :, ::-1])
-    found = vidmem.split(tmp_path / "clips", tmp_path / "clean", 0.5, against=tmp_path / "test", **FAST)
+    found = vidmem.split(tmp_path / "clips", tmp_path / "clean", 0.5, against=tmp_path / "test", **cached)
     assert sorted(path.name for path in tmp_path.glob("clean/*/*")) == ["one.mp4", "other.mp4"]
     assert (found.answer["leaks"], found.answer["still_duplicates"]) == ([], [])
     with pytest.raises(VidmemError, match="add --against"):
-        vidmem.split(tmp_path / "clips", tmp_path / "clean", 0.5, **FAST)
+        vidmem.split(tmp_path / "clips", tmp_path / "clean", 0.5, **cached)
 
-    vidmem.split(tmp_path / "clips", tmp_path / "data", 0.5, **FAST)
+    vidmem.split(tmp_path / "clips", tmp_path / "data", 0.5, **cached)
     write(tmp_path / "clips/longer.mp4", seconds("one", 0, 4))
-    found = vidmem.split(tmp_path / "clips", tmp_path / "data", 0.5, against=tmp_path / "test", **FAST)
+    found = vidmem.split(tmp_path / "clips", tmp_path / "data", 0.5, against=tmp_path / "test", **cached)
     assert (found.answer["leaks"], found.answer["still_duplicates"]) == (["two.mp4"], ["longer.mp4", "one.mp4"])
 
 
@@ -235,13 +236,14 @@ def test_an_audit_of_images_has_the_groups_and_follows_the_decisions_of_duplicat
     first, second = contents_of(clips[~clips["provenance"].str.contains("cat.png")]).values()
     (folder / "apart.csv").write_text(f"first,second,label,kind\n{first},{second},same scene,content\n")
     audit, to_fix = ["audit", "--training", "images", "--generated", "drawn"], "results/drawn/tables/training_to_fix.csv"
-    for labels, targets, group in (("none", [to_fix], "coffee.png"), ("apart.csv", [], "")):
+    page, panel = "results/drawn/report.html", "results/drawn/figures/fig3_image_panel.png"
+    for labels, targets, group in (("none", [to_fix], "coffee.png"), ("apart.csv", [page, panel], "")):
         ended = command(folder, *audit, *targets, "--labels", labels, *QUICK)
         assert ended.returncode == 0, ended.stderr
         assert {*pd.read_csv(folder / to_fix, keep_default_na=False)["group"]} == {group}
     assert {*pd.read_csv(folder / "results/drawn/tables/versions.csv")["training_file"]} == {"a.jpg", "coffee.png"}
-    section = (folder / "results/drawn/report.html").read_text().partition('id="versions"')[2].partition("</section>")[0]
+    section = (folder / page).read_text().partition('id="versions"')[2].partition("</section>")[0]
     assert ("is in training 2 times" in section, section.count("<img")) == (True, 2)
-    assert ", 2x in training" in (folder / "results/drawn/figures/fig3_image_panel.svg").read_text()
+    assert ", 2x in training" in (folder / panel).with_suffix(".svg").read_text()
     found = command(folder, "find", "drawn/copy.jpg", "results/drawn/audit.yaml", *QUICK)
     assert "which is in training 2 times" in " ".join(found.stdout.split()), found.stderr

@@ -15,7 +15,7 @@ from small_data import write_clip
 from vidmem._base import store
 from vidmem._base.checksums import recipe_of
 
-CALL = ("--configfile", "own.yaml", "--cores", "2")
+CALL = ("--configfile", "own.yaml", "--cores", "1")
 DATA = "results/own/data"
 TARGETS = (f"{DATA}/generated-text/0.clips.parquet", f"{DATA}/generated-made/0.clips.parquet",
            f"{DATA}/corpus-own/shards-content.json")  # fmt: skip

@@ -17,7 +17,7 @@ from vidmem._weights.pinned import DEFAULT, META, WEIGHTS, weights_hash
 
 OF_WHEEL = WEIGHTS[DEFAULT].sha256
 FOLDERS = ("--training", "clips", "--generated", "samples")
-QUICK = ("--cores", "2", "--config", "descriptors={preset: sscd-160}", "controls={clips: 1, twins: 0, camera: 0, scenes: 0}")
+QUICK = ("--cores", "1", "--config", "descriptors={preset: sscd-160}", "controls={clips: 0, twins: 0, camera: 0, scenes: 0}")
 READING = re.compile(r"output: results/\S+/data/\S+\.descriptors\.npy")
 
 

@@ -10,7 +10,7 @@ from skimage import data
 import vidmem
 from forked_snakemake import command
 
-OPTIONS = "--training train --generated out --name Lora_v2 --cores 2".split()
+OPTIONS = "--training train --generated out --name Lora_v2 --cores 1".split()
 QUICK = ["--config", "descriptors={preset: sscd-distilled-160}", "controls={clips: 0, twins: 0, camera: 0, scenes: 0}"]
 
 

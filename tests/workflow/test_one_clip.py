@@ -39,7 +39,7 @@ def audited(run, weights, tmp_path_factory):
     write(folder / "made/still.mp4", clip("chelsea", 0 * times))
 
     def audit(*settings):
-        words = ["audit", "--training", "training", "--generated", "made", "--cores", "2"]
+        words = ["audit", "--training", "training", "--generated", "made", "--cores", "1"]
         words += ["results/made/verdict.json", "results/made/tables/matches.csv"]
         with contextlib.chdir(folder):
             run(folder, *snakemake_call([*words, "--config", "descriptors={preset: sscd-distilled-160}", *settings]))
