@@ -10,20 +10,13 @@ import yaml
 import vidmem
 from long_videos import seconds, write
 from robot_sets import robot_set
-from rough_flow import rough_flow
 from trainer_folders import encoded, fill, view
 from vidmem._listing.corpus import list_corpus
 from vidmem._workflow.setup.folder_audit import completed_config, write_audit
 from vidmem._workflow.setup.sides import settle
 
+pytestmark = pytest.mark.usefixtures("without_flow")
 FAST = {"descriptors": "sscd-distilled-160", "progress": False, "cache": False}
-
-
-@pytest.fixture(scope="module", autouse=True)
-def cheap_flow():
-    """Only content is looked at here."""
-    with rough_flow():
-        yield
 
 
 @pytest.fixture

@@ -56,6 +56,18 @@ def folder(weights, tmp_path_factory):
 
 
 @pytest.fixture(scope="module")
+def compare_with_film(folder, tmp_path_factory):
+    """Compare something with clips/film.mp4, whose features are computed once. They are not those of the audit."""
+    options = {"descriptors": FAST, "progress": False, "cache": tmp_path_factory.mktemp("cache")}
+
+    @rough_flow()
+    def compare(generated, fps=None):
+        return vidmem.compare(generated, folder / "clips/film.mp4", fps=fps, **options)
+
+    return compare
+
+
+@pytest.fixture(scope="module")
 def audited(folder):
     """The README's first audit, with small descriptors."""
     line = next(line for block in examples("bash") for line in block.splitlines() if line.startswith("vidmem audit --training"))
@@ -180,9 +192,8 @@ def test_a_model_is_audited_without_a_configuration(folder):
     assert json.loads(ended.stdout)["models"]["text-to-video"]["n_ok"] == 1
 
 
-@rough_flow()
-def test_a_comparison_has_the_score_of_the_audit_and_takes_a_pipeline_s_output(folder, audited):
-    found = vidmem.compare(folder / "samples/copy.mp4", folder / "clips/film.mp4", descriptors=FAST, progress=False)
+def test_a_comparison_has_the_score_of_the_audit_and_takes_a_pipeline_s_output(folder, audited, compare_with_film):
+    found = compare_with_film(folder / "samples/copy.mp4")
     row = vidmem.load_results(folder / "results/samples").copies.set_index("generated_file").loc["copy.mp4"]
     assert (found.verified, found.content, found.training_s[0]) == (
         True,
@@ -190,13 +201,12 @@ def test_a_comparison_has_the_score_of_the_audit_and_takes_a_pipeline_s_output(f
         row["training_s"],
     )
     output = SimpleNamespace(frames=[[Image.fromarray(frame) for frame in seconds("other", 0, 2)]])
-    other = vidmem.compare(output, folder / "clips/film.mp4", fps=16, descriptors=FAST, progress=False)
+    other = compare_with_film(output, fps=16)
     assert (other.verified, other.content < 0.4) == (False, True)
 
 
-@rough_flow()
-def test_a_copy_that_runs_backwards_has_seconds_that_do(folder):
-    found = vidmem.compare(seconds("one", 0.5, 2.5)[::-2], folder / "clips/film.mp4", fps=8, descriptors=FAST, progress=False)
+def test_a_copy_that_runs_backwards_has_seconds_that_do(compare_with_film):
+    found = compare_with_film(seconds("one", 0.5, 2.5)[::-2], fps=8)
     assert (found.verified, found.training_s) == (True, pytest.approx((2.5, 0.5), abs=0.26))
     assert re.search(r"generated.npy 0:00.0-0:02.0 matches film.mp4 0:02\.\d-0:00\.\d \(backwards\)", str(found))
 
@@ -209,10 +219,9 @@ def test_a_copy_that_runs_back_to_the_start_ends_there():
     assert found.training_s[1] >= 0
 
 
-@rough_flow()
-def test_seconds_that_were_not_aligned_are_one_moment(folder):
+def test_seconds_that_were_not_aligned_are_one_moment(compare_with_film):
     fast = seconds("one", 0, 6)[::16]
-    found = vidmem.compare(fast, folder / "clips/film.mp4", fps=8, descriptors=FAST, progress=False)
+    found = compare_with_film(fast, fps=8)
     assert (found.generated_s[0], found.training_s[0]) == (found.generated_s[1], found.training_s[1])
     assert found.training_s[0] == pytest.approx(8 * found.generated_s[0], abs=0.3)
     assert re.search(r"generated.npy at 0:0\d\.\d matches film.mp4 at 0:0\d\.\d \(one moment\)", str(found))

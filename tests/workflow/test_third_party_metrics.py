@@ -8,6 +8,8 @@ import shlex
 import subprocess
 import sys
 import tomllib
+from functools import partial
+from types import ModuleType
 
 import pandas as pd
 import pytest
@@ -15,6 +17,7 @@ import pytest
 import vidmem
 from long_videos import EDITS, seconds, write
 from plugin_packages import write_plugin
+from rough_flow import rough_flow
 from vidmem._audit.decide.recall import Recall
 from vidmem._audit.report.answer_words import AMONG_FEW
 from vidmem.extend import register_metric, unregister
@@ -98,10 +101,20 @@ def python(folder, *words):
     return ended.stdout + ended.stderr
 
 
-def test_the_first_example_finds_its_copy(folder):
+@rough_flow()
+def test_the_first_example_finds_its_copy(monkeypatch, capsys):
+    """Its copy is exact, so any network and any flow give it the same scores."""
     module, program, *_ = examples("python")
-    (folder / "my_metrics.py").write_text(module)
-    rows = re.findall(r"(content|motion) +training-1.npy +([\d.]+)", python(folder, "-c", program))
+    metrics = ModuleType("my_metrics")
+    exec(module, vars(metrics))
+    monkeypatch.setitem(sys.modules, "my_metrics", metrics)
+    monkeypatch.setattr(vidmem, "scan", partial(vidmem.scan, descriptors=FAST))
+    try:
+        exec(program, {})
+    finally:
+        unregister(metrics.MEAN)
+        unregister(metrics.SPEED)
+    rows = re.findall(r"(content|motion) +training-1.npy +([\d.]+)", capsys.readouterr().out)
     assert {kind: float(score) for kind, score in rows} == pytest.approx({"content": 1, "motion": 1}, abs=1e-3)
 
 

@@ -23,6 +23,8 @@ from vidmem._tools.gate.limits import check_complete
 from vidmem.errors import VidmemError
 
 QUICK = ["--cores", "2", "--config", "descriptors={preset: sscd-distilled-160}"]
+LITTLE_MOTION = ["corpora={training: {size: [128, 128]}}", "flow={side: 128}", "controls={clips: 0, twins: 0, parts: 0}"]
+"""The pictures have 128 pixels, and no test here reads the self-test."""
 
 
 @pytest.fixture(scope="module")
@@ -36,7 +38,7 @@ def audited(run, weights, tmp_path_factory):
     tiles = [view(2, 128, 128), view(1, 128, 128), view(6, 128, 128), view(4, 128, 128)]
     fill(folder / "project/sample", {"grid.png": grid(tiles, 2, 2, 2), "a.webp": animated(walk[2:], "webp", duration=125)})
     with contextlib.chdir(folder):
-        call = snakemake_call(["audit", "--training", "project", "--generated", "project/sample", *QUICK])
+        call = snakemake_call(["audit", "--training", "project", "--generated", "project/sample", *QUICK, *LITTLE_MOTION])
     text = " ".join(run(folder, *call).text.split())
     assert "Nothing to be done" in run(folder, *call).text
     return folder / "results/sample", text, json.loads((folder / "results/sample/verdict.json").read_text())

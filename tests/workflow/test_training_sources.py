@@ -32,8 +32,14 @@ def described(_, frames):
     return vectors.astype(np.float16)
 
 
+@pytest.fixture(scope="module")
+def cache(tmp_path_factory):
+    """The scans have the same takes under other names. With this cache, the pixels of two takes are compared once."""
+    return tmp_path_factory.mktemp("cache")
+
+
 @pytest.fixture
-def scan(tmp_path, monkeypatch, weights):
+def scan(tmp_path, monkeypatch, weights, cache):
     monkeypatch.setattr(Describer, "__call__", described)
 
     def saved(folder, images):
@@ -47,7 +53,7 @@ def scan(tmp_path, monkeypatch, weights):
         samples = {f"sample {one}": take(one if one < N_MEMORIZED else 31, 100 + one) for one in range(8)}
         unseen = saved("held", {name.format(one, 9): take(one, 200 + one) for one in held_out}) if held_out else None
         folders = saved("training", training), saved("samples", samples), unseen
-        result = vidmem.scan(*folders, progress=False, sequences="never", weights=weights / "sscd_int8", **options)
+        result = vidmem.scan(*folders, progress=False, sequences="never", weights=weights / "sscd_int8", cache=cache, **options)
         return result, result.verdict["models"]["generated"]["content"]
 
     return scan
