@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import shutil
 import tempfile
+from dataclasses import replace
+from functools import cache
 from pathlib import Path
 
 import numpy as np
@@ -30,6 +32,46 @@ def without_flow(monkeypatch):
     """For a scan of videos that is asked only about content. Optical flow, which costs a third of it, is 0."""
     no_motion = lambda first, second: np.zeros((2, *first.shape[:2]), np.float32)  # noqa: E731
     monkeypatch.setattr("vidmem._audit.extract.flow._load_dis", lambda: no_motion)
+
+
+@pytest.fixture
+def without_real_pairs(monkeypatch):
+    """For a scan that is asked only which samples verify. The matches of real items, the baseline, are not verified."""
+    from vidmem._audit.verify.grades import verification_table
+
+    untested = lambda matches, _: replace(matches, verification=verification_table([]))  # noqa: E731
+    monkeypatch.setattr("vidmem._audit.pipeline.calibrate.verify", untested)
+
+
+@pytest.fixture(scope="module")
+def each_image_once():
+    """For a file whose tests show the same images again and again: SIFT and each network see an image once.
+
+    They are looked up by their exact pixels, and all that follows from them is computed anew.
+    """
+    from vidmem._audit.align.keypoints import Keypoints
+    from vidmem._audit.extract import descriptors
+    from vidmem._audit.verify.layout import LayoutMatcher
+    from vidmem._base.cache import array_hash
+
+    detect, load, known = Keypoints.of, descriptors.load_onnx, {}
+
+    def once(key, compute):
+        if key not in known:
+            known[key] = compute()
+        return known[key]
+
+    def keypoints(grey, *limits):
+        return once((array_hash(grey), *limits), lambda: detect(grey, *limits))
+
+    def network(weights, *options):
+        return once((Path(weights).resolve(), *options), lambda: descriptors.memoised(load(weights, *options)))
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(Keypoints, "of", keypoints)
+        patch.setattr(descriptors, "load_onnx", network)
+        patch.setattr("vidmem._audit.pipeline.verify.LayoutMatcher", cache(LayoutMatcher))
+        yield
 
 
 @pytest.fixture

@@ -94,4 +94,5 @@ SINGLE = {
 
 @pytest.mark.parametrize("kind", SINGLE)
 def test_an_ordinary_image_is_no_grid(kind):
-    assert [number for number in range(45) if any(one.is_sure for one in all_layouts([SINGLE[kind](number)]))] == []
+    numbers = range(1 if kind == "a chessboard" else 45)  # there is only one
+    assert [number for number in numbers if any(one.is_sure for one in all_layouts([SINGLE[kind](number)]))] == []

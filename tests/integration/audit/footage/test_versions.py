@@ -1,6 +1,7 @@
 """What two real files share, and which of them is the original. Thumbnails stand in for the network."""
 
 from functools import cache
+from unittest import mock
 
 import av
 import cv2
@@ -20,6 +21,8 @@ from vidmem._audit.footage.versions import compare_versions
 from vidmem._audit.sources.relations import link_between
 from vidmem._datasets.recent_frames import holding_frames
 from vidmem._datasets.recording import Recording, content_fingerprint
+
+pytestmark = pytest.mark.usefixtures("each_image_once")
 
 PHOTOGRAPH = Image.fromarray(data.coffee()).resize((360, 240), Image.LANCZOS)
 
@@ -52,18 +55,32 @@ def features(file):
 
 def saved(folder, *images):
     for number, image in enumerate(images):
-        image.save(folder / f"{number}.png")
+        image.save(folder / f"{number}.png", compress_level=0)
     return [folder / f"{number}.png" for number in range(len(images))]
 
 
+@cache
+def shared_by(*files):
+    return shared_footage(*map(features, files))
+
+
 def relation(*files):
-    return shared_footage(*map(features, files)).relation
+    return shared_by(*files).relation
+
+
+def link(*files):
+    """The link of two videos, which starts from the footage that they share."""
+    one, other = map(features, files)
+    with mock.patch("vidmem._audit.sources.relations.shared_footage", return_value=shared_by(*files)) as compare:
+        found = link_between(one, other)
+    compare.assert_called_once_with(one, other)
+    return found
 
 
 def defects(*files):
     """The gravest defect of each of two duplicates. Their order must not matter."""
     one, other = map(features, files)
-    shared = shared_footage(one, other)
+    shared = shared_by(*files)
     assert shared.relation == "duplicate"
     orders = compare_versions(one, other, shared), compare_versions(other, one, shared.swapped())[::-1]
     found, turned = (tuple(next(iter(version.defects), "") for version in versions) for versions in orders)
@@ -189,12 +206,12 @@ def test_another_take_is_no_duplicate_and_no_version_but_a_repost_is_both(tmp_pa
     original, *others = (takes.write(tmp_path / f"{seed}.mp4", draw(seed)) for seed in range(3))
     for other in others:
         assert relation(original, other) in ("same scene", "near duplicate")
-        assert link_between(features(original), features(other)) is None
+        assert link(original, other) is None
     reposts = {"compressed": (draw(0), 24, 26), "cut": (draw(0)[5:], 24, 20), "half the rate": (draw(0)[1::2], 12, 20)}
     for name, stored in reposts.items():
         repost = takes.write(tmp_path / f"{name}.mp4", *stored)
         assert relation(original, repost) == "duplicate", name
-        assert link_between(features(original), features(repost)).is_version, name
+        assert link(original, repost).is_version, name
 
 
 def with_ticker(frames):

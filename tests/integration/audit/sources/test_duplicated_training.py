@@ -10,6 +10,8 @@ from photographs import photograph
 from reposted import EDITS, lettered
 from vidmem._tools.watch import WEIGHTS, TrainingClips
 
+pytestmark = pytest.mark.usefixtures("each_image_once")
+
 
 @pytest.fixture(scope="module")
 def scan(weights):
@@ -64,7 +66,7 @@ def test_a_sample_that_fails_only_at_its_rivals_is_named_for_review(scan, tmp_pa
     assert "For review" in str(result)
 
 
-@pytest.mark.usefixtures("without_flow")
+@pytest.mark.usefixtures("without_flow", "without_real_pairs")
 def test_cuts_are_versions_but_a_compilation_and_an_intro_join_nothing(scan, tmp_path):
     portrait, cup, intro = seconds("one", 0, 3), seconds("one", 3, 6), seconds("two", 0, 3)
     training = {

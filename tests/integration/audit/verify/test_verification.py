@@ -21,6 +21,8 @@ from vidmem._audit.verify.grades import HELD_OUT, LEFT_OUT, OTHER_MOMENT
 from vidmem._datasets.recording import Recording
 from vidmem.errors import ClipError
 
+pytestmark = pytest.mark.usefixtures("each_image_once")
+
 
 def compressed(picture, quality=40):
     return cv2.imdecode(cv2.imencode(".jpg", np.ascontiguousarray(picture), [cv2.IMWRITE_JPEG_QUALITY, quality])[1], 1)
