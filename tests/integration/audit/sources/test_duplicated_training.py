@@ -10,7 +10,7 @@ from photographs import photograph
 from reposted import EDITS, lettered
 from vidmem._tools.watch import WEIGHTS, TrainingClips
 
-pytestmark = pytest.mark.usefixtures("each_image_once")
+pytestmark = pytest.mark.usefixtures("each_image_once", "used_cache")
 
 
 @pytest.fixture(scope="module")

@@ -9,7 +9,7 @@ from flags import BLACK, BLUE, GREEN, RED, WHITE, YELLOW, lying
 from narrow_domains import planted
 
 
-def test_a_copy_finds_its_source_among_flags_with_the_same_stripes_and_another_flag_finds_none(tmp_path, weights):
+def test_a_copy_finds_its_source_among_flags_with_the_same_stripes_and_another_flag_finds_none(tmp_path, weights, used_cache):
     training = {f"flag-{number}": lying(WHITE, colour) for number, colour in enumerate([BLACK, BLUE, GREEN, RED])}
     generated = {f"copy-of-{name}": planted(flag, noise_levels=2) for name, flag in training.items()}
     generated["unseen"] = lying(YELLOW, RED)

@@ -12,6 +12,8 @@ from reposted import lettered
 from sweeps import slow_except
 from vidmem._audit.verify.layout import LayoutMatcher
 
+pytestmark = pytest.mark.usefixtures("used_cache")
+
 N_UNSEEN = 8
 N_TAKES = 5
 
