@@ -7,7 +7,6 @@ regressed out of both the sample and the truth. What is left of the two is corre
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from functools import lru_cache
 
 import cv2
 import numpy as np
@@ -31,27 +30,15 @@ def _warped(picture: np.ndarray, warp: np.ndarray, border: int = cv2.BORDER_REPL
     return cv2.warpAffine(picture, warp, (SIDE, SIDE), flags=cv2.INTER_LINEAR | cv2.WARP_INVERSE_MAP, borderMode=border)
 
 
-@lru_cache(maxsize=512)
-def _fitted(frame: bytes, given: bytes, start: bytes) -> np.ndarray | None:
-    """The affine map between two small grey pictures that is reached from a first one; None if the fit does not converge.
-
-    The arguments are the bytes of float32 arrays. Every pairing of a sample with a real video asks for many of the same fits.
-    """
-    template, picture = (np.frombuffer(one, np.float32).reshape(SIDE, SIDE) for one in (frame, given))
-    warp = np.frombuffer(start, np.float32).reshape(2, 3).copy()
-    with suppress_file_faults(cv2.error):
-        return cv2.findTransformECC(template, picture, warp, cv2.MOTION_AFFINE, _UNTIL)[1]
-    return None
-
-
 def cameras(given: np.ndarray, frames: np.ndarray) -> Iterator[np.ndarray]:
     """For each small frame the affine map, float32 [2, 3], that brings a small given picture closest to it."""
     grey, warp = given.mean(axis=2), np.eye(2, 3, dtype=np.float32)
     for frame in frames:
         right, down = cv2.phaseCorrelate(frame.mean(axis=2), grey)[0]
         tries = [warp, np.eye(2, 3, dtype=np.float32), np.array([[1, 0, right], [0, 1, down]], np.float32)]
-        fits = [_fitted(frame.mean(axis=2).tobytes(), grey.tobytes(), start.tobytes()) for start in tries[::2]]
-        tries += [fit.copy() for fit in fits if fit is not None]
+        for start in tries[::2]:
+            with suppress_file_faults(cv2.error):  # it does not converge
+                tries.append(cv2.findTransformECC(frame.mean(axis=2), grey, start.copy(), cv2.MOTION_AFFINE, _UNTIL)[1])
         warp = min(tries, key=lambda one: np.nan_to_num(np.abs(_warped(given, one) - frame).mean(), nan=np.inf))
         yield warp
 
