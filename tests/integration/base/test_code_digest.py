@@ -6,7 +6,14 @@ import re
 import pytest
 
 from syntax import nodes_of
-from vidmem._base.code_digest import digest_script, imported_modules, packages_named_in, relative_imports, script_modules
+from vidmem._base.code_digest import (
+    digest_packages,
+    digest_script,
+    imported_modules,
+    packages_named_in,
+    relative_imports,
+    script_modules,
+)
 from vidmem._models.families.records import family_modules
 
 
@@ -134,3 +141,13 @@ def test_the_imports_of_every_script_are_those_that_a_parser_finds(root):
         paths = {module.removeprefix("vidmem.").replace(".", "/") for module in named if module.startswith("vidmem.")}
         direct = [path for path in paths if (scripts / f"vidmem/{path}.py").is_file()]
         assert script_modules(scripts, name) == imported_modules(scripts / "vidmem", direct)
+
+
+def test_the_digest_of_packages_follows_their_code_and_not_their_place(tmp_path, monkeypatch):
+    digests = []
+    for place, code in (("here", "a = 1"), ("there", "a = 1"), ("edited", "a = 2")):
+        (tmp_path / place / "package/inner").mkdir(parents=True)
+        (tmp_path / place / "package/inner/module.py").write_text(code)
+        monkeypatch.setattr("vidmem._base.code_digest.__file__", str(tmp_path / place / "_base/code_digest.py"))
+        digests.append(digest_packages.__wrapped__("package"))
+    assert digests[0] == digests[1] != digests[2]

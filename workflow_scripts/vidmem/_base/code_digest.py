@@ -88,9 +88,13 @@ def digest_files(*paths: str) -> str:
 
 @cache
 def digest_packages(*packages: str) -> str:
-    """Digest of all modules in some packages of this library, such as '_datasets', and in the packages below them."""
+    """Digest of all modules in some packages of this library, such as '_datasets', and in the packages below them.
+
+    It does not depend on where the library lies.
+    """
     library = Path(__file__).parents[1]
-    return digest_files(*(str(path) for package in packages for path in sorted((library / package).rglob("*.py"))))
+    files = [path for package in packages for path in sorted((library / package).rglob("*.py"))]
+    return digest_modules(library, (str(path.relative_to(library).with_suffix("")) for path in files))
 
 
 def script_modules(scripts: Path, name: str) -> list[str]:
