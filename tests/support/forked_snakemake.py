@@ -121,10 +121,11 @@ def be_snakemake(arguments: list[str], code: str = "from snakemake.cli import ma
     from snakemake.workflow import Workflow
 
     from vidmem._workflow import script_forks, script_workers
+    from vidmem._workflow.hooks import executors
 
     sys.argv = ["snakemake", *arguments]
     Workflow._rundir = os.getcwd()  # Snakemake keeps the folder in which it was imported
-    script_forks.forks_pay = lambda jobs, networks: True
+    executors.forks_pay = lambda jobs, networks: True
     script_forks.ScriptForks.started = classmethod(forks_of_this)
     script_workers.MAX_IDLE_BYTES += psutil.Process().memory_info().rss  # else torch's size ends every worker after one job
     script_forks.forget_exits()
