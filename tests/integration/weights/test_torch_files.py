@@ -65,7 +65,26 @@ def test_a_view_beyond_its_storage_is_refused(file):
         read_saved(file)
 
 
-def test_a_tensor_whose_sign_is_stored_apart_is_not_misread(file):
-    save(VALUES.to(torch.complex64).conj(), file)
-    with pytest.raises(RuntimeError):
+RARE = {
+    "conjugated": lambda: (VALUES * 1j).conj(),
+    "sparse": VALUES.to_sparse,
+    "float8": lambda: VALUES.to(torch.float8_e4m3fn),
+}
+
+
+@pytest.mark.parametrize("kind", RARE)
+def test_a_rare_tensor_is_read_if_torch_reads_it(file, kind):
+    save(RARE[kind](), file)
+    try:
+        theirs = torch.load(file, weights_only=True)
+    except (pickle.UnpicklingError, RuntimeError, AttributeError):
+        with pytest.raises(pickle.UnpicklingError, match="Unsupported"):
+            read_saved(file)
+    else:
+        assert repr(read_saved(file)) == repr(theirs)
+
+
+def test_code_is_refused_by_its_name(file):
+    save({"a": VALUES, "b": print}, file)
+    with pytest.raises(pickle.UnpicklingError, match=r"builtins\.print"):
         read_saved(file)

@@ -20,6 +20,8 @@ LONG_BYTES = 256
 """A string of at least this size is not loaded."""
 PERSISTENT = "persistent id"
 """Name of the Call that stands for data outside the pickle, such as a storage of torch."""
+TORCH_MAGIC = 0x1950A86A20F9469CFC6C
+"""Value of the first pickle of a file in the format that torch wrote before version 1.6."""
 
 _INSTRUCTIONS = {one.code.encode("latin-1"): one for one in pickletools.opcodes}
 _CONSTANTS = {"NONE": None, "NEWTRUE": True, "NEWFALSE": False, "EMPTY_TUPLE": ()}

@@ -17,6 +17,7 @@ from pickle import UnpicklingError
 from typing import TYPE_CHECKING
 
 from .._base.machine.faults import raise_if_machine_fault
+from .._base.pickle_parser import TORCH_MAGIC
 from ..errors import VidmemError
 from .pinned import WEIGHTS
 
@@ -26,7 +27,7 @@ if TYPE_CHECKING:
 HEAD_BYTES = 64
 """Bytes by which a format is recognized. Fetched files have no suffix."""
 ZIP = b"PK\x03\x04"
-LEGACY_TORCH = bytes.fromhex("8a0a6cfc9c46f9206aa85019")
+LEGACY_TORCH = b"\x8a\x0a" + TORCH_MAGIC.to_bytes(10, "little")
 """The pickled magic number near the start of a file that torch saved before version 1.6."""
 
 

@@ -2,7 +2,7 @@
 
 From version 2.16, torch reads its format before 1.6 only with code allowed. So we parse that format, with every version of
 torch. It has five pickles: a magic number, a version, facts of the system, the content, and the keys of the storages. The
-storages follow, each after the count of its numbers.
+storages follow, each after the count of its numbers. Rare kinds of tensors, such as sparse or quantized ones, are left to torch.
 """
 
 from __future__ import annotations
@@ -10,20 +10,25 @@ from __future__ import annotations
 import zipfile
 from collections import Counter, OrderedDict
 from collections.abc import Sequence
+from contextlib import suppress
 from pathlib import Path
 from pickle import UnpicklingError  # only the error class is imported: this module unpickles nothing
 from typing import Any, BinaryIO
 
 import torch
 
-from .._base.pickle_parser import PERSISTENT, Call, LongString, Name, Parser
+from .._base.pickle_parser import PERSISTENT, TORCH_MAGIC, Call, LongString, Name, Parser
 
-_LEGACY_START = (0x1950A86A20F9469CFC6C, 1001)
+_LEGACY_START = (TORCH_MAGIC, 1001)
 """The magic number and the version of the old format."""
+_DAMAGE = (ValueError, LookupError, TypeError, AttributeError, OverflowError, RecursionError)
+"""What parsing raises on a file that is cut off or garbled."""
 
 
-def _tensor(storage: torch.Tensor, offset: int, shape: tuple, strides: tuple, grad: bool = False, _: object = None) -> Any:
+def _tensor(storage: torch.Tensor, offset: int, shape: tuple, strides: tuple, grad: bool = False, *rest: object) -> Any:
     """as_strided refuses a view that reaches beyond the storage."""
+    if any(rest[1:]):  # the hooks come first
+        raise UnpicklingError("Unsupported tensor: its sign is stored apart from its numbers")
     return storage.as_strided(shape, strides, storage.storage_offset() + offset).detach().requires_grad_(grad)
 
 
@@ -65,13 +70,21 @@ def read_saved(path: Path, stand_ins: Sequence[tuple[type, str]] = (), mmap: boo
         RuntimeError: it is damaged, or has another format.
     """
     with open(path, "rb") as file:
-        if file.read(2) != b"PK":
-            try:
-                return _LegacyFile(file, _MEANINGS | {name: kind for kind, name in stand_ins}).content()
-            except (ValueError, LookupError, TypeError, AttributeError, OverflowError, RecursionError) as error:
-                raise RuntimeError(f"no whole file of torch.save: {error}") from error
+        if file.read(2) == b"PK":
+            return _read_by_torch(path, stand_ins, mmap and zipfile.is_zipfile(path))
+        try:
+            return _LegacyFile(file, _MEANINGS | {name: kind for kind, name in stand_ins}).content()
+        except _DAMAGE as error:
+            raise RuntimeError(f"no whole file of torch.save: {error}") from error
+        except UnpicklingError:
+            with suppress(UnpicklingError, RuntimeError, EOFError, *_DAMAGE):  # our error names the object
+                return _read_by_torch(path, stand_ins, mmap=False)
+            raise
+
+
+def _read_by_torch(path: Path, stand_ins: Sequence[tuple[type, str]], mmap: bool) -> object:
     with torch.serialization.safe_globals(list(stand_ins)):
-        return torch.load(path, map_location="cpu", weights_only=True, mmap=mmap and zipfile.is_zipfile(path))
+        return torch.load(path, map_location="cpu", weights_only=True, mmap=mmap)
 
 
 class _LegacyFile:

@@ -19,7 +19,7 @@ from collections.abc import Callable
 from functools import cache, partial
 from typing import Any, NamedTuple
 
-from ...._base.pickle_parser import PERSISTENT, Budget, Call, Parser
+from ...._base.pickle_parser import PERSISTENT, TORCH_MAGIC, Budget, Call, Parser
 from ...._base.unpacking import member_blocks
 from .entries import Entries, Opaque, as_parameters, below, sizes, unread_rest
 from .pickled_arrays import Storage, storage_type
@@ -28,7 +28,6 @@ from .pickled_strings import region_of, word
 from .regions import Region, zip_member
 from .signatures import START_BYTES, format_of
 
-LEGACY_MAGIC = 0x1950A86A20F9469CFC6C
 JOBLIB = Opaque("a file of joblib")
 
 
@@ -69,7 +68,7 @@ class PickleReader:
         parser = Parser(stream, _stop_at_joblib, self._parsing)
         value = parser.parse()
         keys = []
-        if value == LEGACY_MAGIC:
+        if value == TORCH_MAGIC:
             _version, _system, value, keys = (parser.parse() for _ in range(4))
         stated = {_key(one[2]): one for one in parser.persistent_ids if keys and word(one[0]) == "storage"}
         storages = {}
