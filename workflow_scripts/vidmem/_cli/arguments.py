@@ -154,22 +154,7 @@ def _add_named_options(own: Parser, name: str) -> None:
         )
     if name in SUBJECTS:
         own.add_argument("subject", metavar=SUBJECTS[name], help=f"{SUBJECT_HELP[name]}. {WHICH_AUDIT}")
-    if name in ("audit", "content", "compare", *BEFORE_TRAINING):
-        result = {"audit": "verdict, with a list of copies,", "content": "matches", "compare": "matches"}.get(name, "result")
-        own.add_argument("--json", action="store_true", help=f"print the {result} as JSON, and all else to stderr")
-        own.add_argument("--fail-on-copies", action="store_true", help=f"exit with {COPIES_FOUND} if a copy is verified")
-    if name in ("audit", "content"):
-        own.add_argument(
-            "--fail-on-memorized",
-            action="store_true",
-            help=f"exit with {COPIES_FOUND} if the answer on content is memorized",
-        )
-        own.add_argument(
-            "--fail-on-inconclusive",
-            action="store_true",
-            help=f"exit with {COPIES_FOUND} if a model's answer is inconclusive, as when many files cannot be read, "
-            "or if only its motion or regions are memorized",
-        )
+    _add_outcome_options(own, name)
     if name == "audit":
         own.add_argument(
             "--follow",
@@ -209,6 +194,26 @@ def _add_named_options(own: Parser, name: str) -> None:
             )
     if name in ("audit", "content", "literature", "preflight", "trial", "estimate"):
         add_options(own)
+
+
+def _add_outcome_options(own: Parser, name: str) -> None:
+    """Add the options by which a program learns the outcome of this command: as JSON, or from the exit status."""
+    if name in ("audit", "content", "compare", *BEFORE_TRAINING):
+        result = {"audit": "verdict, with a list of copies,", "content": "matches", "compare": "matches"}.get(name, "result")
+        own.add_argument("--json", action="store_true", help=f"print the {result} as JSON, and all else to stderr")
+        own.add_argument("--fail-on-copies", action="store_true", help=f"exit with {COPIES_FOUND} if a copy is verified")
+    if name in ("audit", "content"):
+        own.add_argument(
+            "--fail-on-memorized",
+            action="store_true",
+            help=f"exit with {COPIES_FOUND} if the answer on content is memorized",
+        )
+        own.add_argument(
+            "--fail-on-inconclusive",
+            action="store_true",
+            help=f"exit with {COPIES_FOUND} if a model's answer is inconclusive, as when many files cannot be read, "
+            "or if only its motion or regions are memorized",
+        )
 
 
 def parse(words: Sequence[str]) -> argparse.Namespace:
