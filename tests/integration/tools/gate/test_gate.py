@@ -1,6 +1,5 @@
-"""The gate: two verdicts compared prompt by prompt, limits, and verdicts that do not compare."""
+"""The gate: two verdicts compared prompt by prompt, and limits."""
 
-import copy
 import importlib.util
 import json
 import re
@@ -8,49 +7,12 @@ import re
 import pandas as pd
 import pytest
 
+from gate_verdicts import FEW, MANY, lacking, rows, unnamed, verdict
 from refusals import refused
-from vidmem._audit.report.verdict_file import read_verdict
-from vidmem._config.completion import complete_config
-from vidmem._tools.gate.comparable import check_comparable, paired_models
 from vidmem._tools.gate.comparison import compare_verdicts, mcnemar, paired_difference
 from vidmem._tools.gate.limits import check_complete, check_limits
 from vidmem._tools.gate.rows import COLUMNS, NOT_DEFINED, gate_text
 from vidmem.errors import VidmemError
-from workflow_helpers import config_in
-
-
-def verdict(content, motion=(), prompts=40, name="m"):
-    ids = [f"p{number:02d}" for number in range(prompts)]
-    definition = {"definition": {"metric": "gsscd", "threshold": 0.5}}
-    kinds = {
-        kind: definition | {"share": len(own) / prompts, "high": 0.9}
-        for kind, own in (("content", content), ("motion", motion))
-    }
-    model = {"prompts": ids, "n_prompts": prompts, "replayed": {"content": list(content), "motion": list(motion)}, **kinds}
-    model |= {"prompted": True, "n_failed": 0, "training": {"n_clips": 78, "n_compared": 78}}
-    rule = {"margin": 0.1, "missing": 0.1}
-    return {"format": 1, "models": {name: model}, "provenance": {"corpus_sha256": "a" * 64}, "answer": rule}
-
-
-def lacking(compared=78, failed=0):
-    """A verdict of an audit of which much is missing, so that it found nothing."""
-    made = verdict([])
-    made["models"]["m"] |= {"n_failed": failed, "training": {"n_clips": 78, "n_compared": compared}}
-    return made
-
-
-def unnamed(made):
-    """A verdict of the first release, which names no prompts."""
-    made["models"]["m"] |= {"prompts": None, "replayed": None}
-    return made
-
-
-def rows(now, before, margin=0.0, common=0.9, level=0.95, **more):
-    section = {"margin": margin, "common": common, **more}
-    return pd.DataFrame(compare_verdicts(now, before, section, level), columns=COLUMNS).set_index("kind")
-
-
-FEW, MANY = [f"p{number:02d}" for number in range(3)], [f"p{number:02d}" for number in range(15)]
 
 
 @pytest.mark.parametrize(("found", "is_named"), [(0, True), (2, False)])
@@ -304,58 +266,6 @@ def test_an_older_audit_that_saw_little_is_no_yardstick():
     )
 
 
-def test_verdicts_that_do_not_compare_are_refused_by_name():
-    now = verdict(FEW)
-    other = copy.deepcopy(now)
-    now["models"]["m"]["coverage"] = {"sha256": "a" * 64}
-    other["models"]["m"]["coverage"] = {"sha256": "b" * 64}
-    refused(lambda: check_comparable(now, other, 0.9), "one corpus", "bbbb", "against: corpus")
-    now = verdict(FEW)
-    other = copy.deepcopy(now)
-    other["models"]["m"]["content"]["definition"]["threshold"] = 0.6
-    refused(lambda: check_comparable(now, other, 0.9), "one definition", "0.5 and 0.6", "content.threshold")
-    other = copy.deepcopy(now)
-    other["models"]["m"]["prompts"] = ["q"]
-    refused(
-        lambda: check_comparable(now, other, 0.9), "90 % of the prompts in both audits", "0 of 40", "old only: q", "model m"
-    )
-    other = verdict(FEW, name="n")
-    assert paired_models(now, other) == {"m": "n"}
-    assert set(rows(now, other)["note"]) == {"compared with model n"}
-    other["models"]["o"] = other["models"]["n"]
-    refused(lambda: paired_models(now, other), "same name", "against")
-
-
-def without(*keys):
-    made = verdict(FEW)
-    inner = made
-    for key in keys[:-1]:
-        inner = inner[key]
-    del inner[keys[-1]]
-    return made
-
-
-@pytest.mark.parametrize(("text", "parts"), [
-    ("{", ["as JSON", "Expecting property name"]), ("\udcff", ["as JSON", "decode"]), ("[]", ["format 1", "no format"]),
-    ("{}", ["format 1", "no format"]), (json.dumps(verdict(FEW) | {"format": "2"}), ["format 1", "Got format '2'"]),
-    (json.dumps(without("models")), ["whole verdict", "'models' is a required property"]),
-    (json.dumps(verdict(FEW) | {"models": {}}), ["whole verdict", "verdict.models"]),
-    (json.dumps(without("models", "m", "content", "share")), ["'share' is a required", "verdict.models.m.content"]),
-    (json.dumps(without("answer", "missing")), ["'missing' is a required", "verdict.answer"]),
-    (json.dumps(verdict(FEW)).replace("0.075", "NaN"), ["as JSON", "NaN is no number"]),
-])  # fmt: skip
-def test_a_file_that_is_no_verdict_is_refused(tmp_path, text, parts):
-    path = tmp_path / "other.json"
-    path.write_bytes(text.encode("utf-8", "surrogateescape"))
-    refused(lambda: read_verdict(path, "against"), *parts, f"Where: against: {path}", "verdict.json of an audit")
-
-
-def test_a_verdict_is_read_whole_and_a_folder_is_none(tmp_path):
-    (tmp_path / "verdict.json").write_text(json.dumps(verdict(FEW)))
-    assert read_verdict(tmp_path / "verdict.json", "against") == verdict(FEW)
-    refused(lambda: read_verdict(tmp_path, "against"), "a verdict as JSON", "Is a directory", "against")
-
-
 def test_the_script_fails_and_writes_what_it_found(root, tmp_path):
     spec = importlib.util.spec_from_file_location("gate", root / "workflow_scripts/gate.py")
     script = importlib.util.module_from_spec(spec)
@@ -380,13 +290,6 @@ def test_the_script_fails_and_writes_what_it_found(root, tmp_path):
     assert not (tmp_path / "gate.txt").exists()
 
 
-def test_more_clips_of_a_prompt_do_not_compare():
-    before, now = verdict(MANY), verdict(MANY)
-    before["models"]["m"]["content"] |= {"tries": 4}
-    now["models"]["m"]["content"] |= {"tries": 1}
-    refused(lambda: check_comparable(now, before, 0.9), "as many samples per prompt", "1 and 4", "use the same samples")
-
-
 def test_clips_that_show_nothing_pass_no_gate_whatever_else_is_said_of_them():
     made = verdict([])
     made["models"]["m"] |= {"doubt": "its clips look like noise"}
@@ -395,35 +298,3 @@ def test_clips_that_show_nothing_pass_no_gate_whatever_else_is_said_of_them():
     assert (row["passes"], row["note"]) == (False, "its clips look like noise")
     made["models"]["m"]["content"] |= {"answer": "replays"}
     assert not list(check_complete(made))
-
-
-def defined(**kinds):
-    made = verdict([])
-    for kind, definition in kinds.items():
-        made["models"]["m"][kind] = made["models"]["m"][kind] | {"definition": definition}
-    return made
-
-
-def notes(now, before):
-    return [
-        row["note"] for row in compare_verdicts(now, before, {"common": 0.9, "margin": 0.0}, 0.95) if row["rule"] == "against"
-    ]
-
-
-def test_a_verdict_by_cofs_is_compared_with_one_by_wofs_and_the_gate_says_so():
-    now = defined(motion={"metric": "cofs", "threshold": 0.7, "uncalibrated": {"n": 12, "needs": 100, "reason": "alike"}})
-    before = defined(motion={"metric": "wofs_k", "threshold": 0.5, "uncalibrated": {"n": 12, "needs": 100}})
-    assert notes(now, before) == ["", "measured in another way: metric, threshold"]
-    refused(lambda: check_comparable(before, now, 0.9), "motion.metric")  # the weaker metric would let a worse model pass
-    stated = [defined(motion={"metric": "cofs", "threshold": value}) for value in (0.5, 0.6)]
-    refused(lambda: check_comparable(*stated, 0.9), "motion.threshold")
-
-
-def test_a_verdict_by_the_papers_equations_is_compared_with_one_of_the_released_preset(root, schema):
-    now = complete_config(config_in(root, "configs/paper-video.yaml"), schema)
-    before = complete_config(json.loads((root / "tests/museum/configs/b8fa1d5/paper-video.json").read_text()), schema)
-    now["motion"]["search"] = "pairs"
-    now, before = (defined(content=own["content"], motion=own["motion"]) for own in (now, before))
-    now["provenance"]["vidmem"] = "0.7.0"
-    told = [note.partition(";")[0] for note in notes(now, before)]
-    assert told == ["measured in another way: threshold", "measured in another way: cosine, filter, search, views"]

@@ -5,8 +5,9 @@ Special cases:
     * `vidmem content` makes no controls for whole videos. So it rejects a calibrated threshold only above 0.95.
     * After a first pass, the threshold of COFS rises above 0.5 only if significantly more than 1 % of the negatives reach 0.5.
       That takes 6 of 132. Without this test it would follow the second highest score, which varies widely.
-    * With too few negatives to calibrate, the threshold of COFS is raised if there are five or more, of which at least three
-      and at least a tenth reach 0.5. With fewer than 20 negatives it lies 0.04 above the highest, and never above 0.76. Most
+    * Negatives that are too few to calibrate can still raise the threshold of COFS, if there are five or more. At least
+      three of them must reach 0.5, and at least a tenth.
+    * With fewer than 20 negatives, the raised threshold lies 0.04 above the highest of them, and never above 0.76. Most
       motion transfers score below 0.76, and so do exact copies of steady motion.
     * An audit with a fixed threshold also reports its answer at the calibrated one. The baseline of that answer uses only the
       held-out items of the background, which did not influence the threshold.

@@ -1,0 +1,105 @@
+"""Which files are verdicts, and which two verdicts the gate compares."""
+
+import copy
+import json
+
+import pytest
+
+from gate_verdicts import FEW, MANY, rows, verdict
+from refusals import refused
+from vidmem._audit.report.verdict_file import read_verdict
+from vidmem._config.completion import complete_config
+from vidmem._tools.gate.comparable import check_comparable, paired_models
+from vidmem._tools.gate.comparison import compare_verdicts
+from workflow_helpers import config_in
+
+
+def test_verdicts_that_do_not_compare_are_refused_by_name():
+    now = verdict(FEW)
+    other = copy.deepcopy(now)
+    now["models"]["m"]["coverage"] = {"sha256": "a" * 64}
+    other["models"]["m"]["coverage"] = {"sha256": "b" * 64}
+    refused(lambda: check_comparable(now, other, 0.9), "one corpus", "bbbb", "against: corpus")
+    now = verdict(FEW)
+    other = copy.deepcopy(now)
+    other["models"]["m"]["content"]["definition"]["threshold"] = 0.6
+    refused(lambda: check_comparable(now, other, 0.9), "one definition", "0.5 and 0.6", "content.threshold")
+    other = copy.deepcopy(now)
+    other["models"]["m"]["prompts"] = ["q"]
+    refused(
+        lambda: check_comparable(now, other, 0.9), "90 % of the prompts in both audits", "0 of 40", "old only: q", "model m"
+    )
+    other = verdict(FEW, name="n")
+    assert paired_models(now, other) == {"m": "n"}
+    assert set(rows(now, other)["note"]) == {"compared with model n"}
+    other["models"]["o"] = other["models"]["n"]
+    refused(lambda: paired_models(now, other), "same name", "against")
+
+
+def without(*keys):
+    made = verdict(FEW)
+    inner = made
+    for key in keys[:-1]:
+        inner = inner[key]
+    del inner[keys[-1]]
+    return made
+
+
+@pytest.mark.parametrize(("text", "parts"), [
+    ("{", ["as JSON", "Expecting property name"]), ("\udcff", ["as JSON", "decode"]), ("[]", ["format 1", "no format"]),
+    ("{}", ["format 1", "no format"]), (json.dumps(verdict(FEW) | {"format": "2"}), ["format 1", "Got format '2'"]),
+    (json.dumps(without("models")), ["whole verdict", "'models' is a required property"]),
+    (json.dumps(verdict(FEW) | {"models": {}}), ["whole verdict", "verdict.models"]),
+    (json.dumps(without("models", "m", "content", "share")), ["'share' is a required", "verdict.models.m.content"]),
+    (json.dumps(without("answer", "missing")), ["'missing' is a required", "verdict.answer"]),
+    (json.dumps(verdict(FEW)).replace("0.075", "NaN"), ["as JSON", "NaN is no number"]),
+])  # fmt: skip
+def test_a_file_that_is_no_verdict_is_refused(tmp_path, text, parts):
+    path = tmp_path / "other.json"
+    path.write_bytes(text.encode("utf-8", "surrogateescape"))
+    refused(lambda: read_verdict(path, "against"), *parts, f"Where: against: {path}", "verdict.json of an audit")
+
+
+def test_a_verdict_is_read_whole_and_a_folder_is_none(tmp_path):
+    (tmp_path / "verdict.json").write_text(json.dumps(verdict(FEW)))
+    assert read_verdict(tmp_path / "verdict.json", "against") == verdict(FEW)
+    refused(lambda: read_verdict(tmp_path, "against"), "a verdict as JSON", "Is a directory", "against")
+
+
+def test_more_clips_of_a_prompt_do_not_compare():
+    before, now = verdict(MANY), verdict(MANY)
+    before["models"]["m"]["content"] |= {"tries": 4}
+    now["models"]["m"]["content"] |= {"tries": 1}
+    refused(lambda: check_comparable(now, before, 0.9), "as many samples per prompt", "1 and 4", "use the same samples")
+
+
+def defined(**kinds):
+    made = verdict([])
+    for kind, definition in kinds.items():
+        made["models"]["m"][kind] = made["models"]["m"][kind] | {"definition": definition}
+    return made
+
+
+def notes(now, before):
+    return [
+        row["note"] for row in compare_verdicts(now, before, {"common": 0.9, "margin": 0.0}, 0.95) if row["rule"] == "against"
+    ]
+
+
+def test_a_verdict_by_cofs_is_compared_with_one_by_wofs_and_the_gate_says_so():
+    now = defined(motion={"metric": "cofs", "threshold": 0.7, "uncalibrated": {"n": 12, "needs": 100, "reason": "alike"}})
+    before = defined(motion={"metric": "wofs_k", "threshold": 0.5, "uncalibrated": {"n": 12, "needs": 100}})
+    assert notes(now, before) == ["", "measured in another way: metric, threshold"]
+    refused(lambda: check_comparable(before, now, 0.9), "motion.metric")  # the weaker metric would let a worse model pass
+    stated = [defined(motion={"metric": "cofs", "threshold": value}) for value in (0.5, 0.6)]
+    refused(lambda: check_comparable(*stated, 0.9), "motion.threshold")
+
+
+def test_a_verdict_by_the_papers_equations_is_compared_with_one_of_the_released_preset(root, schema):
+    now = complete_config(config_in(root, "configs/paper-video.yaml"), schema)
+    before = complete_config(json.loads((root / "tests/museum/configs/b8fa1d5/paper-video.json").read_text()), schema)
+    now["motion"]["search"] = "pairs"
+    now, before = (defined(content=own["content"], motion=own["motion"]) for own in (now, before))
+    now["provenance"]["vidmem"] = "0.7.0"
+    told = [note.partition(";")[0] for note in notes(now, before)]
+    assert told == ["measured in another way: threshold", "measured in another way: cosine, filter, search, views"]

@@ -1,0 +1,40 @@
+"""Made-up verdicts for the tests of the gate, and its rows for two of them."""
+
+import pandas as pd
+
+from vidmem._tools.gate.comparison import compare_verdicts
+from vidmem._tools.gate.rows import COLUMNS
+
+
+def verdict(content, motion=(), prompts=40, name="m"):
+    ids = [f"p{number:02d}" for number in range(prompts)]
+    definition = {"definition": {"metric": "gsscd", "threshold": 0.5}}
+    kinds = {
+        kind: definition | {"share": len(own) / prompts, "high": 0.9}
+        for kind, own in (("content", content), ("motion", motion))
+    }
+    model = {"prompts": ids, "n_prompts": prompts, "replayed": {"content": list(content), "motion": list(motion)}, **kinds}
+    model |= {"prompted": True, "n_failed": 0, "training": {"n_clips": 78, "n_compared": 78}}
+    rule = {"margin": 0.1, "missing": 0.1}
+    return {"format": 1, "models": {name: model}, "provenance": {"corpus_sha256": "a" * 64}, "answer": rule}
+
+
+def lacking(compared=78, failed=0):
+    """A verdict of an audit of which much is missing, so that it found nothing."""
+    made = verdict([])
+    made["models"]["m"] |= {"n_failed": failed, "training": {"n_clips": 78, "n_compared": compared}}
+    return made
+
+
+def unnamed(made):
+    """A verdict of the first release, which names no prompts."""
+    made["models"]["m"] |= {"prompts": None, "replayed": None}
+    return made
+
+
+def rows(now, before, margin=0.0, common=0.9, level=0.95, **more):
+    section = {"margin": margin, "common": common, **more}
+    return pd.DataFrame(compare_verdicts(now, before, section, level), columns=COLUMNS).set_index("kind")
+
+
+FEW, MANY = [f"p{number:02d}" for number in range(3)], [f"p{number:02d}" for number in range(15)]
