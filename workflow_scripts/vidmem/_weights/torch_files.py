@@ -2,7 +2,7 @@
 
 From version 2.16, torch reads its format before 1.6 only with code allowed. So we parse that format, with every version of
 torch. It has five pickles: a magic number, a version, facts of the system, the content, and the keys of the storages. The
-storages follow, each after the count of its numbers. Rare kinds of tensors, such as sparse or quantized ones, are left to torch.
+storages follow, each after the count of its numbers. Sparse, quantized and other rare tensors are left to torch.
 """
 
 from __future__ import annotations
