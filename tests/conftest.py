@@ -22,6 +22,7 @@ import pytest
 from filelock import FileLock
 
 from forked_snakemake import Ended, snakemake
+from parsed_once import reuse_yaml
 from vidmem._base.machine.allocation import keep_freed_memory
 from workflow_helpers import SMOKE
 
@@ -31,6 +32,8 @@ ROOT = Path(__file__).resolve().parents[1]
 os.environ["VIDMEM_CACHE"] = "off"  # else a test could pass on what another one has computed
 
 keep_freed_memory(os.environ)  # for the processes of pytest-xdist and of forked_snakemake, which start after this one
+reuse_yaml()
+os.fsync = os.fstat  # no test outlives a power cut, so none waits for the disk
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:

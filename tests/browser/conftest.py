@@ -6,6 +6,8 @@ import pytest
 from firefox import running_firefox
 from playwright.sync_api import sync_playwright
 
+CHROMIUMS = ("chromium-headless-shell", "chromium", "chromium-browser", "google-chrome")
+"""The first is the same engine without a user interface, which opens a page at half the cost."""
 UNUSED_FEATURES = [
     # For every window, Chromium would load the pages of its address bar and start a spare process.
     "WebUIOmniboxPopup", "WebUIOmniboxAimPopup", "PreloadTopChromeWebUI", "SpareRendererForSitePerProcess",
@@ -20,7 +22,7 @@ SMALL_WINDOW = {"width": 800, "height": 600}
 
 @pytest.fixture(scope="session")
 def browser():
-    path = shutil.which("chromium") or shutil.which("chromium-browser") or shutil.which("google-chrome")
+    path = next(filter(None, map(shutil.which, CHROMIUMS)), None)
     if path is None:
         pytest.skip("no Chromium: install the package chromium")
     with sync_playwright() as running:

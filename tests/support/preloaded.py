@@ -1,11 +1,14 @@
 """What the server of forked_snakemake loads once, so that no run has to. Only that server imports this module."""
 
 import gc
+import os
 from importlib import import_module
 from pathlib import Path
 
 import forked_snakemake
+import parsed_once
 from vidmem._base.code_digest import imported_modules, script_modules
+from vidmem._config.schema import load_schema
 from vidmem._workflow import script_forks
 
 OF_RUNS = (
@@ -31,6 +34,10 @@ gc.disable()  # imports leave no garbage
 for name in (*OF_RUNS, *script_forks.LIBRARIES, *script_forks.NETWORKS, *own_modules(forked_snakemake.LIBRARY)):
     import_module(name)
 import_module("snakemake.cli").get_argument_parser()  # it looks for the plugins of Snakemake
+parsed_once.reuse_rules(forked_snakemake.ROOT)
+parsed_once.reuse_yaml()
+load_schema(forked_snakemake.ROOT / "rules/schemas/config.schema.yaml")
+os.fsync = os.fstat  # as in conftest.py
 gc.freeze()  # as in script_forks.serve
 gc.set_threshold(50_000)  # as in the command
 gc.enable()

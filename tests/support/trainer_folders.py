@@ -43,7 +43,7 @@ def pan(number, frames, step=1):
 
 def encoded(pixels, form="png", **options):
     content = io.BytesIO()
-    Image.fromarray(pixels).save(content, form, **options)
+    Image.fromarray(pixels).save(content, form, **{"compress_level": 1} | options)  # only PNG reads it
     return content.getvalue()
 
 

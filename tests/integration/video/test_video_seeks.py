@@ -43,8 +43,9 @@ def files(tmp_path_factory):
 
 def decoded_whole(path: Path) -> list[np.ndarray]:
     """Every frame in the order in which the decoder gives it; here frame n is shown at n / RATE."""
+    convert = av.video.reformatter.VideoReformatter().reformat  # each frame would set up its own
     with av.open(str(path)) as container:
-        return [frame.to_ndarray(format="rgb24") for frame in container.decode(container.streams.best("video"))]
+        return [convert(frame, format="rgb24").to_ndarray() for frame in container.decode(container.streams.best("video"))]
 
 
 def read(path: Path, starts, frames: int = 4, fps: float = 5.0):
