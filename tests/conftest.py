@@ -33,7 +33,7 @@ os.environ["VIDMEM_CACHE"] = "off"  # else a test could pass on what another one
 
 keep_freed_memory(os.environ)  # for the processes of pytest-xdist and of forked_snakemake, which start after this one
 reuse_yaml()
-os.fsync = os.fstat  # no test outlives a power cut, so none waits for the disk
+os.fsync = os.fstat  # no test outlives a power cut, so none waits for the disk; fstat still refuses a closed file
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:

@@ -104,6 +104,7 @@ def use_library(library: Path) -> None:
 
 def enter(folder: str, project: Path | str, variables: dict[str, str], printed: tuple[str, str]) -> None:
     """Make this fork a process that was started in a folder, and that has the library of a project."""
+    assert "preloaded" in sys.modules, "The server hides why it could not import preloaded.py. Import it by hand."
     cv2.setNumThreads(1)  # a script's fork would wait forever for threads that OpenCV has started here
     # pytest has added a hundred folders of tests, which every import and every search for a package would visit.
     of_others = [path for path in sys.path if not Path(path).is_relative_to(ROOT / "tests")]

@@ -19,7 +19,7 @@ OF_RUNS = (
 ENTRIES = ("_cli/command", "_workflow/hooks/lifecycle", "_workflow/run/context")
 """Where the command and the Snakefile enter the library."""
 ON_DEMAND = ("_models/families/", "_compat/forwarding/", "_workflow/snakemake_internals/patches/")
-"""A run must import these itself: diffusers and Snakemake behave differently once they are loaded."""
+"""These are loaded only where another module imports them: some change how diffusers or Snakemake behave."""
 
 
 def own_modules(library: Path) -> list[str]:

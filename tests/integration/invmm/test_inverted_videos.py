@@ -60,10 +60,10 @@ def clips(count, stream):
 def test_video_is_inverted_in_every_mode(model, stream, mode):
     assert model.video
     assert model.shape == (8, 2, 4, 4)
-    plan = replace(SHORT, mode=mode, acceptance=AcceptanceRule(2, scales=(1.0, 3.0)))
+    plan = replace(SHORT, mode=mode, sampler_steps=3, acceptance=AcceptanceRule(2, scales=(1.0, 3.0)))
     together = Inverter(model, plan, describe, 0, slots=2).run(clips(2, stream))
     assert [result.mean.shape for result in together] == [(8, 2, 4, 4)] * 2
-    assert together[0].network_calls == 2 * 2 + (1 + 2) * 2  # two scales of one noise each, guided at the second
+    assert together[0].network_calls == 2 * 2 + (1 + 2) * 3  # two scales of one noise each, guided at the second
     assert np.isfinite(together[0].mean).all()
     assert np.abs(together[0].mean).max() > 0
 

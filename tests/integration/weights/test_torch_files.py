@@ -2,11 +2,13 @@
 
 import pickle
 from collections import Counter, OrderedDict
+from unittest.mock import Mock
 
 import pytest
 import torch
 
 import array_files as files
+from vidmem._base.machine.faults import MachineError
 from vidmem._weights.torch_files import read_saved
 
 VALUES = torch.arange(24.0).reshape(2, 3, 4)
@@ -82,6 +84,22 @@ def test_a_rare_tensor_is_read_if_torch_reads_it(file, kind):
             read_saved(file)
     else:
         assert repr(read_saved(file)) == repr(theirs)
+
+
+def test_a_file_with_a_rare_tensor_is_refused_wherever_it_is_cut(file):
+    save(torch.eye(2).to_sparse(), file)
+    whole = file.read_bytes()
+    for size in range(len(whole)):
+        file.write_bytes(whole[:size])
+        with pytest.raises((RuntimeError, pickle.UnpicklingError)):
+            read_saved(file)
+
+
+def test_a_lack_of_memory_is_not_blamed_on_a_rare_tensor(file, monkeypatch):
+    save(VALUES.to_sparse(), file)
+    monkeypatch.setattr(torch, "load", Mock(side_effect=RuntimeError("DefaultCPUAllocator: can't allocate memory")))
+    with pytest.raises(MachineError):
+        read_saved(file)
 
 
 def test_code_is_refused_by_its_name(file):

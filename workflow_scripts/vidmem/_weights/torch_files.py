@@ -7,16 +7,17 @@ storages follow, each after the count of its numbers. Sparse, quantized and othe
 
 from __future__ import annotations
 
+import struct
 import zipfile
 from collections import Counter, OrderedDict
 from collections.abc import Sequence
-from contextlib import suppress
 from pathlib import Path
 from pickle import UnpicklingError  # only the error class is imported: this module unpickles nothing
 from typing import Any, BinaryIO
 
 import torch
 
+from .._base.machine.faults import suppress_file_faults
 from .._base.pickle_parser import PERSISTENT, TORCH_MAGIC, Call, LongString, Name, Parser
 
 _LEGACY_START = (TORCH_MAGIC, 1001)
@@ -68,6 +69,7 @@ def read_saved(path: Path, stand_ins: Sequence[tuple[type, str]] = (), mmap: boo
     Raises:
         UnpicklingError: the file names code, or other objects.
         RuntimeError: it is damaged, or has another format.
+        MachineError: there is too little memory for a rare tensor.
     """
     with open(path, "rb") as file:
         if file.read(2) == b"PK":
@@ -77,7 +79,8 @@ def read_saved(path: Path, stand_ins: Sequence[tuple[type, str]] = (), mmap: boo
         except _DAMAGE as error:
             raise RuntimeError(f"no whole file of torch.save: {error}") from error
         except UnpicklingError:
-            with suppress(UnpicklingError, RuntimeError, EOFError, *_DAMAGE):  # our error names the object
+            # If torch refuses the file, too, our error names the object at fault.
+            with suppress_file_faults(UnpicklingError, RuntimeError, EOFError, struct.error, *_DAMAGE):
                 return _read_by_torch(path, stand_ins, mmap=False)
             raise
 

@@ -10,6 +10,7 @@ import pytest
 from checkpoints import SHAPES
 from published_pipelines import STEPS
 from vidmem._models.generation.adapter import GenerationSpec, PipelineAdapter
+from vidmem._models.generation.limits import check_request
 
 
 @pytest.fixture(scope="session")
@@ -27,4 +28,10 @@ def spec_of(saved):
 def shared_adapter(spec_of):
     """A new adapter around a pipeline that is loaded once. So changes may concern its calls only."""
     loaded = cache(lambda name: PipelineAdapter(spec_of(name), 0).pipeline)
-    return lambda name, **changes: PipelineAdapter(spec_of(name, **changes), 0, pipeline=loaded(name))
+
+    def adapter(name, **changes):
+        spec = spec_of(name, **changes)
+        check_request(loaded(name), spec)  # as loading would
+        return PipelineAdapter(spec, 0, pipeline=loaded(name))
+
+    return adapter

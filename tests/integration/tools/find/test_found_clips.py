@@ -1,11 +1,11 @@
 """The answer to "is this file in there?" from made matches."""
 
 import json
-import re
 
 import numpy as np
 import pandas as pd
 
+from stated_facts import assert_states
 from vidmem._audit.search.matches import COLUMNS as MATCHES
 from vidmem._tools.find.found_clips import COLUMNS, answer_lines, found_page, found_rows, headline
 
@@ -43,7 +43,8 @@ def test_a_window_without_a_score_says_why():
 
 def assert_says(line, *parts):
     """The line begins with the first part, and has the others in their order."""
-    assert re.match(".*".join(map(re.escape, parts)), line), line
+    assert line.startswith(parts[0]), line
+    assert_states(line, *parts)
 
 
 def test_the_answer_says_what_matches_and_where():
@@ -55,12 +56,13 @@ def test_the_answer_says_what_matches_and_where():
         ("Found: x .mp4", "a training item", "no generated sample", "2 windows"),
         ("1 window", "not be read", "the end is damaged"),
         ("Training", "films", "content: found", "2 of 2", "2 items"),
-        ("  a (films/a.mp4)", " 0.50", "file", "10.50", "0.800"),
-        ("  b:", "2.50", "file", " 0.50", "0.600", "mirrored"),
-        ("Training", "films", "motion: not found", " b ", "0.300", "below", "0.400"),
+        ("  a (films/a.mp4)", "0.50", "file", "10.50", "0.800"),
+        ("  b:", "2.50", "file", "0.50", "0.600", "mirrored"),
+        ("Training", "films", "motion: not found", "b", "0.300", "below", "0.400"),
     ]
     for line, parts in zip(answer_lines("x\n.mp4", WINDOWS, rows), facts, strict=True):
         assert_says(line, *parts)
+        assert ("mirrored" in line) == ("mirrored" in parts)
     still = found(match("0-0001", "", np.nan, "motion", (-1, -1), natural="short"))
     assert_says(answer_lines("x", WINDOWS, still)[-1], "Training", "films", "motion: not compared", "no object motion")
 
@@ -77,10 +79,10 @@ def test_the_headline_weighs_training_and_generated_clips():
 
     both, generated = (told(("training", score), ("generated", 0.8)) for score in (0.9, 0.2))
     assert_says(both, "Found: x", "a training item", "generated samples match")
-    assert_says(generated, "Not found", ": x", "no training item", "generated samples match")
+    assert_says(generated, "Not found", "x", "no training item", "generated samples match")
     assert "held-out" not in both + generated
     held_out = told(("training", 0.2), ("held out", 0.9), ("generated", 0.1))
-    assert_says(held_out, "Not found", ": x", "no training item", "no generated sample", "a held-out item")
+    assert_says(held_out, "Not found", "x", "no training item", "no generated sample", "a held-out item")
 
 
 def test_hostile_names_are_text_on_the_page():

@@ -22,9 +22,12 @@ CALL = {"num_frames": 3, "height": 32, "width": 32, "num_inference_steps": 3, "o
 
 @pytest.fixture(scope="module")
 def adapter(tiny_pipeline):
-    """One for all tests, because a guard leaves its pipeline as it was."""
+    """One for all tests. Their guards must leave its pipeline as it was."""
     spec = GenerationSpec("TextToVideoSDPipeline", str(tiny_pipeline), steps=3, guidance=3.0, frames=3, size=(32, 32), batch=2)
-    return PipelineAdapter(spec, 0)
+    shared = PipelineAdapter(spec, 0)
+    before = shared.pipeline(**seeded()).frames
+    yield shared
+    assert np.array_equal(shared.pipeline(**seeded()).frames, before)
 
 
 def guard_of(adapter, level, action="flag"):

@@ -197,7 +197,7 @@ def test_a_statement_says_what_the_numbers_carry_and_names_stay_text():
     config = {"interval": {"level": 0.95}, "gate": {"limits": {"content_share": 0.1}}, "mitigations": {}}
     text = statement_of(verdict, config, {"content": (139, 140), "motion": (0, 0)})
     assert r"## \[x\](http\://y) \<b\>" in text
-    assert_states(text, "has memorized content", "35 % of the samples are copies")
+    assert_states(text, "**The model has memorized content", "35 % of the samples are copies")
     assert_states(text, "inconclusive", "memorized motion", "too few clips to tell")
     assert "flagged 139 of 140 by content." in text
     assert "the rate flagged by content may be at most 10 %" in text
