@@ -15,6 +15,7 @@ from vidmem._audit.report.match_rows import COLUMNS, table_of
 from vidmem._audit.report.notes import notes_on
 from vidmem._audit.report.outcome import n_copies, outcome_of
 from vidmem._audit.report.summary import summary_lines, summary_of_audit
+from vidmem._records import values
 from vidmem._records.match import Match
 from vidmem._reference.records import verdict_schema
 from vidmem._tools.gate.limits import why_incomplete
@@ -72,6 +73,10 @@ def stored_verdicts(root):
     verdicts = [verdict for verdict in verdicts if all("rule" in model["content"] for model in verdict["models"].values())]
     assert len(verdicts) > 5
     return verdicts
+
+
+def test_annotated_values_can_be_hashed_as_early_versions_of_python_3_11_need():
+    assert len({values.Count, values.Positive, values.Share, values.Seconds, values.Sentence, values.Sha256}) == 6
 
 
 def test_the_stored_verdicts_of_releases_fit_the_schema_and_keep_their_matches(stored_verdicts):

@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import Annotated, Literal, NotRequired, TypedDict
 
 from .match import StoredMatch
-from .values import AnswerWord, Count, Counted, Positive, Sentence, Share
+from .values import AnswerWord, Count, Counted, Positive, Rules, Sentence, Share
 
-Strongest = Annotated[list[StoredMatch], {"maxItems": 10}]
+Strongest = Annotated[list[StoredMatch], Rules(maxItems=10)]
 
 
 class SomeOf(TypedDict):
@@ -173,11 +173,11 @@ class StatedRecall(TypedDict):
 class Difference(TypedDict):
     """A difference of two rates."""
 
-    value: Annotated[float, {"minimum": -1, "maximum": 1}]
+    value: Annotated[float, Rules(minimum=-1, maximum=1)]
     """The difference."""
-    low: Annotated[float, {"minimum": -1.5, "maximum": 1}]
+    low: Annotated[float, Rules(minimum=-1.5, maximum=1)]
     """Lower end of its interval. Where any sample of a prompt counts, it is relative to as many independent real items."""
-    high: Annotated[float, {"minimum": -1, "maximum": 1.5}]
+    high: Annotated[float, Rules(minimum=-1, maximum=1.5)]
     """Upper end of its interval."""
 
 
@@ -294,7 +294,7 @@ class VerifiedCopies(TypedDict):
     """All usable samples."""
     high: Share
     """Upper end of the one-sided exact interval of their rate."""
-    training: list[Annotated[list[str], {"minItems": 1}]]
+    training: list[Annotated[list[str], Rules(minItems=1)]]
     """The copied training items, each as the ids of its duplicates."""
     stills: bool
     """Whether the corpus has images only."""
@@ -383,7 +383,7 @@ class Templates(TypedDict):
     """Samples that show one."""
     replayed: list[str]
     """Ids of the prompts with a sample that is flagged without templates."""
-    shared: NotRequired[Annotated[int, {"minimum": 3}]]
+    shared: NotRequired[Annotated[int, Rules(minimum=3)]]
     """The most frequent template is in at least so many training items."""
     training: NotRequired[str]
     """Clip id of one of them."""

@@ -4,12 +4,20 @@ from __future__ import annotations
 
 from typing import Annotated, Literal
 
-Count = Annotated[int, {"minimum": 0}]
-Positive = Annotated[int, {"minimum": 1}]
-Share = Annotated[float, {"minimum": 0, "maximum": 1}]
-Seconds = Annotated[float, {"minimum": 0}]
-Sentence = Annotated[str, {"minLength": 1}]
-Sha256 = Annotated[str, {"pattern": "^[0-9a-f]{64}$"}]
+
+class Rules:
+    """Keywords of JSON Schema. Early versions of Python 3.11 hash the annotations in a union, so a dictionary would not do."""
+
+    def __init__(self, **keywords: float | str) -> None:
+        self.keywords = keywords
+
+
+Count = Annotated[int, Rules(minimum=0)]
+Positive = Annotated[int, Rules(minimum=1)]
+Share = Annotated[float, Rules(minimum=0, maximum=1)]
+Seconds = Annotated[float, Rules(minimum=0)]
+Sentence = Annotated[str, Rules(minLength=1)]
+Sha256 = Annotated[str, Rules(pattern="^[0-9a-f]{64}$")]
 
 Kind = Literal["content", "motion", "regions"]
 """A kind of memorization. Each is a key of the verdict on a model."""

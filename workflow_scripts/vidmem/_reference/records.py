@@ -111,7 +111,7 @@ def _schema_of(declared: Any) -> Schema:
     if _is_record(declared):
         return {"$ref": f"#/$defs/{declared.__name__}"}
     if origin is Annotated:
-        return _schema_of(arguments[0]) | arguments[1]
+        return _schema_of(arguments[0]) | arguments[1].keywords
     if origin is Literal:
         return {"enum": list(arguments)}
     if origin in (Union, UnionType):
