@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import errno
 import gc
+import hashlib
 import io
 import json
 import os
@@ -44,6 +45,8 @@ if TYPE_CHECKING:  # pandas takes longer to import than some jobs to run
 
 NO_ROOM = {errno.ENOSPC, errno.EDQUOT, errno.EFBIG}
 NOT_ALLOWED = {errno.EROFS, errno.EACCES, errno.EPERM}
+MAX_NAME_BYTES = 250
+"""A longer name leaves no room for the five characters that its temporary file adds."""
 SMALL_TABLE_BYTES = 32_000
 """A process remembers the last tables up to this size by their content. A report loads the same clip tables many times."""
 CSV_PART_ROWS = 50_000
@@ -67,7 +70,8 @@ def writing(path: Path | str) -> Iterator[BinaryIO]:
         VidmemError: there is no room, no permission to write there, or another process writes this file.
     """
     path = Path(path)
-    temporary = path.with_name(f".{path.name}.tmp")
+    name = os.fsencode(path.name)
+    temporary = path.with_name(f".{path.name if len(name) <= MAX_NAME_BYTES else hashlib.sha256(name).hexdigest()}.tmp")
     try:
         path.parent.mkdir(parents=True, exist_ok=True)
         with _claim(temporary) as file:
