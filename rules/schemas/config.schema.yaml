@@ -172,8 +172,16 @@ properties:
         exclusiveMinimum: 0
         exclusiveMaximum: 1
         default: 0.1
-      scenes: {type: boolean, default: false, description: Keeps the items of one scene on one side.}
-      copy: {type: boolean, default: false, description: Copies files in place of linking them.}
+      scenes:
+        type: boolean
+        description: >-
+          Whether the items of one scene stay on one side. Without this key they do, except between the sources that
+          `training_sources` states.
+      copy:
+        type: boolean
+        description: >-
+          With false, videos and images become links. With true, such links are replaced with copies. Without this key, new
+          files are copied.
   estimate: {$ref: sections/estimate.yaml}
   train: {$ref: sections/train.yaml}
 # What several sections use.

@@ -67,7 +67,7 @@ def tables_of(rows, pairs=()):
     return Tables(items, pd.DataFrame(pairs, columns=["id", "other_id"]).assign(relation="overlap", other_set="training"), None)
 
 
-def split_set(path, out, held=None, dropped=(), seed=0, copy=False, **keys):
+def split_set(path, out, held=None, dropped=(), seed=0, copy=None, **keys):
     """Split without a search. `held` names the held-out examples, or else a third is chosen. `dropped` names duplicates."""
     examples = examples_in(path, **keys)
     items = examples.files.items

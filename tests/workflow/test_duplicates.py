@@ -73,7 +73,8 @@ def test_the_command_groups_an_excerpt_places_an_overlap_and_splits_without_a_le
     assert (sides[HOSTILE], sides["junk.mp4"]) == ("left out", "left out")
     assert split["n_held_out"] == 2
     assert (folder / "data" / sides["other.mp4"] / "other.txt").read_text() == "a caption"
-    assert all((folder / "data" / side / name).is_symlink() for name, side in sides.drop([HOSTILE, "junk.mp4"]).items())
+    assert all((folder / "data" / side / name).is_file() for name, side in sides.drop([HOSTILE, "junk.mp4"]).items())
+    assert not any(path.is_symlink() for path in (folder / "data").rglob("*"))
     assert split["audit"].startswith("vidmem audit --training data/training --held-out data/held-out")
 
 

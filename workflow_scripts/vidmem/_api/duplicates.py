@@ -96,10 +96,10 @@ def duplicates(
 
 
 def split(
-    folder: Path | str, out: Path | str, held_out: float = 0.1, *, seed: int = 0, scenes: bool = False, copy: bool = False,
-    fps: float | None = None, descriptors: str | None = None, progress: bool = True, cache: Path | str | bool | None = None,
-    device: str = "auto", labels: Path | str | None = None, against: Any = None, weights: Path | str | None = None,
-    sources: str = AUTO, first_pass: bool | None = None, **reading: Any,
+    folder: Path | str, out: Path | str, held_out: float = 0.1, *, seed: int = 0, scenes: bool | None = None,
+    copy: bool | None = None, fps: float | None = None, descriptors: str | None = None, progress: bool = True,
+    cache: Path | str | bool | None = None, device: str = "auto", labels: Path | str | None = None, against: Any = None,
+    weights: Path | str | None = None, sources: str = AUTO, first_pass: bool | None = None, **reading: Any,
 ) -> Duplicates:  # fmt: skip
     """Make out/training and out/held-out without duplicates or leaks, as `vidmem split` does.
 
@@ -107,20 +107,21 @@ def split(
         folder: a folder, an archive or a table of files. It is only read.
         out: a new or empty folder, or an earlier split of `folder`, whose files keep their sides.
         held_out: share of the examples of each class that is held out, 0 to 1.
-        scenes: whether the items of one scene stay on one side, too.
-        copy: whether videos and images are copied, and not linked. All other files are copies anyway.
+        scenes: whether the items of one scene stay on one side. By default they do, except between stated `sources`.
+        copy: False makes links to videos and images, and True replaces such links. By default, new files are copied.
         against: another set, such as the test data. Files that share footage with it are left out.
         sources: the files of one source stay on one side; see `scan`.
         fps, descriptors, progress, cache, device, labels, weights, first_pass, reading: see `scan`.
 
     Raises:
-        VidmemError: see `duplicates`; or `out` is another folder.
+        VidmemError: see `duplicates`; or `out` is another folder, or lacks the room.
     """
     if not is_path(folder) or not is_dataset(Path(folder)):
         raise VidmemError(
             "a folder, an archive or a table of files", folder if is_path(folder) else type(folder).__name__, "folder"
         )
-    asked = {"seed": seed, "split": {"out": os.fspath(out), "held_out": held_out, "scenes": scenes, "copy": copy}}
+    stated = {key: value for key, value in (("scenes", scenes), ("copy", copy)) if value is not None}
+    asked = {"seed": seed, "split": {"out": os.fspath(out), "held_out": held_out, **stated}}
     asked |= {"labels": labels_setting(labels), **training_sources(sources)}
     asked = with_chosen_first_pass(asked, first_pass)
     return _search(folder, against, asked, fps, descriptors, progress, cache, weights, device, reading)

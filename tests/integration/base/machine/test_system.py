@@ -16,7 +16,7 @@ from vidmem._base import store
 from vidmem._base.logs import allow_open_files
 from vidmem._base.machine import file_locks, installed, system
 from vidmem._base.machine.devices import claim_device
-from vidmem._tools.split.folder import make_link
+from vidmem._tools.split.copying import make_link
 
 
 @pytest.fixture

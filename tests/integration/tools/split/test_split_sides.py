@@ -20,9 +20,9 @@ STRAYS = ["README.md", "dataset.toml", ".git/config", "last.safetensors", "label
 IMAGES = ["img/a.png", "img/b.png", "img/c.png"]
 
 
-@pytest.mark.parametrize("seed", range(2))
+@pytest.mark.parametrize(("seed", "copy"), [(0, None), (1, None), (1, False)])
 @pytest.mark.parametrize("layout", LAYOUTS)
-def test_no_example_is_torn_no_file_vanishes_and_the_source_is_safe(tmp_path, layout, seed):
+def test_no_example_is_torn_no_file_vanishes_and_the_source_is_safe(tmp_path, layout, seed, copy):
     stream = random.Random(f"{layout} {seed}")
     classes = [""] if layout in ("zip", "webdataset") else stream.choice([[""], ["birds/", "cars/"]])
     names = [(folder, name) for folder in classes for name in stream.sample(NAMES, 4)]
@@ -35,7 +35,7 @@ def test_no_example_is_torn_no_file_vanishes_and_the_source_is_safe(tmp_path, la
     duplicate = stream.choice(wanted)
     dropped = examples.example_of(duplicate[0])
 
-    made = split_set(source, tmp_path / "out", dropped=[dropped], seed=seed)
+    made = split_set(source, tmp_path / "out", dropped=[dropped], seed=seed, copy=copy)
     sides = {side: contents(tmp_path / "out" / side) for side in SIDES}
     for files in wanted:
         counts = sorted(len(own.keys() & files) for own in sides.values())
@@ -55,7 +55,8 @@ def test_no_example_is_torn_no_file_vanishes_and_the_source_is_safe(tmp_path, la
 
     for path in (tmp_path / "out").glob("*/**/*"):
         name = path.relative_to(tmp_path).as_posix().lower()
-        if path.is_file() and (path.suffix not in (".png", ".jpg", ".mp4") or "mask" in name or "segmentation" in name):
+        may_be_link = path.suffix in (".png", ".jpg", ".mp4") and "mask" not in name and "segmentation" not in name
+        if path.is_file() and (copy is None or not may_be_link):
             path.write_text("rewritten")
     assert contents(source) == before
 
@@ -159,7 +160,7 @@ def test_segments_of_one_file_are_told_by_their_rows(tmp_path):
     split_set(source, tmp_path / "out", held=["a.mp4 (2 to 4 s)"])
     for side, row in zip(SIDES, rows):
         assert (tmp_path / "out" / side / "metadata.csv").read_text() == header + row
-        assert (tmp_path / "out" / side / "a.mp4").is_symlink()
+        assert (tmp_path / "out" / side / "a.mp4").read_bytes() == (source / "a.mp4").read_bytes()
     examples = examples_in(source)
     assert verdicts(examples, {min(examples.parts): "a duplicate"})["a.mp4"].keep
 
@@ -202,7 +203,7 @@ def test_a_repeated_split_follows_the_source_and_keeps_edits_and_last_copies(tmp
         (source / name).unlink()
     folder = split_set(source, tmp_path / "out", held=["d.png"]).folder
     assert [(side / name).read_text() for name in ("a.txt", "b.txt", "new.npz")] == ["mine", "newer", "a cache"]
-    assert (folder.edited, folder.removed, folder.orphans) == (["training/a.txt"], ["training/c.png"], ["training/c.txt"])
+    assert (folder.edited, folder.removed, folder.orphans) == (["training/a.txt"], [], ["training/c.png", "training/c.txt"])
 
 
 def test_nothing_is_written_through_a_linked_folder(tmp_path):

@@ -76,7 +76,7 @@ def save_split(root: Path, config: Mapping[str, Any], corpus: Corpus) -> pd.Data
     for side, of_side in placed.items():
         folder.sides |= {key: side for item in of_side for key in keys.get(item.clip_id, ())}
     sides = Sides(examples, placed, dict(zip(table["id"], table["reason"])))
-    sides.fill(folder, config["split"]["copy"])
+    sides.fill(folder, config["split"].get("copy"))
     episodes = save_episode_lists(folder.out, Path(source["path"]), placed)
     if not episodes:
         folder.removed += remove_episode_lists(folder.out, SIDES)
@@ -90,6 +90,8 @@ def save_split(root: Path, config: Mapping[str, Any], corpus: Corpus) -> pd.Data
     answer = split_answer(table, command, records) | _changes(examples, sides, folder)
     *lines, last_line = answer["summary"]
     lines += change_lines(answer)
+    if answer["n_links"]:
+        lines += [f"Links into the source: {answer['n_links']:,}. To edit one edits its original. --copy makes them copies."]
     if episodes:
         answer["episodes"] = episodes.answer
         lines += episodes.lines
@@ -115,7 +117,7 @@ def _chosen(
     files = [File(item.clip_id, item.name, item.source, item.scene) for item in counted]
     sources = {name: found.name for name, found in named_sources(files, setting, training_datasets(config)).items()}
     set_aside = {name: part.set_aside for name, part in examples.parts.items() if part.set_aside}
-    scenes = config["split"]["scenes"] or setting == SCENES
+    scenes = config["split"].get("scenes", True) or setting == SCENES
     return split_table(tables, earlier, config["split"]["held_out"], config["seed"], scenes, sources, set_aside, unusable)
 
 
@@ -184,11 +186,12 @@ def _changes(examples: Examples, sides: Sides, folder: SplitFolder) -> dict[str,
         "not_placed": [*sides.failed, *gone],
         "warnings": list(sides.warnings()),
         "removed": folder.removed,
-        "links_replaced": folder.unlinked,
+        "links_replaced": sorted({*folder.unlinked} - {*folder.linked}),
         "edited": folder.edited,
     }
     left_out = sum(not place.sides for name, place in sides.destinations.items() if name not in examples.files.footage)
-    return {"n_other_files_left_out": left_out} | {key: [*map(readable, texts)] for key, texts in lines.items()}
+    counts = {"n_other_files_left_out": left_out, "n_links": len(folder.linked)}
+    return counts | {key: [*map(readable, texts)] for key, texts in lines.items()}
 
 
 def _file_table(examples: Examples, sides: Sides) -> pd.DataFrame:

@@ -6,9 +6,9 @@ import hashlib
 import json
 import os
 import posixpath
-import shutil
 from collections.abc import Callable, Collection, Container, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
+from functools import cache
 from pathlib import Path
 from typing import BinaryIO
 
@@ -17,6 +17,7 @@ from ..._base.hashes import hash_file
 from ..._base.machine.system import relative
 from ..._base.store import save_text, write_atomic
 from ...errors import VidmemError
+from .copying import make_copy, make_link
 
 RECORD = ".vidmem-split.json"
 """File by which a folder is known to be ours. It has the side of each item, and the hashes of what was written."""
@@ -30,20 +31,22 @@ class SplitFolder:
         sides: name of an item, or the fingerprint of its content -> the side on which it was placed.
         recipes: path of a large file -> a digest of what it was made of.
         removed: the files of an earlier split that were removed. All paths are relative to the folder.
+        linked: the files that are links into the source.
         unlinked: the links that became copies.
         edited: the files that differ from what we would write, or that we would remove, because somebody changed them.
         orphans: the copies whose source is gone. Each may be the last, so they stay.
 
     Raises:
-        VidmemError: it is any other folder, or lies inside the source; or an earlier split had another set, and
+        VidmemError: it is any other folder, or lies inside one of the sets; or an earlier split had another set, and
             `against` names none.
     """
 
     def __init__(self, out: Path, source: Path, against: Sequence[Path] = ()) -> None:
         self.out = out
         self._source, record = relative(source.resolve(), out.resolve()), {}
-        if source.is_dir() and out.resolve().is_relative_to(source.resolve()):
-            raise VidmemError(f"a folder outside {source}", out, "--out", "its links would be read as further files")
+        for read in (source, *against):
+            if read.is_dir() and out.resolve().is_relative_to(read.resolve()):
+                raise VidmemError(f"a folder outside {read}", out, "--out", "its files would be read as part of that set")
         with suppress(OSError, ValueError):
             record = json.loads((out / RECORD).read_text(encoding="utf-8"))
         if not record and os.path.lexists(out) and (not out.is_dir() or any(out.iterdir())):
@@ -64,16 +67,38 @@ class SplitFolder:
         self._written: dict[str, str] = record.get("written", {})
         self.recipes: dict[str, str] = record.get("recipes", {})
         self.removed: list[str] = []
+        self.linked: list[str] = []
         self.unlinked: list[str] = []
         self.edited: list[str] = []
         self.orphans: list[str] = []
         self._placed: set[str] = set()
         self._checked: set[Path] = set()
+        self._new: dict[str, list[Path]] = {}
+        self._hashes_of_new = cache(lambda state: {_hash(path) for path in self._new[state] if path.is_file()})
+
+    def lacks(self, name: str, file: Path, copy: bool | None) -> bool:
+        """Whether `bring` would make a copy where there is no file yet, or only a link."""
+        goal = self.out / name
+        if goal.is_symlink():
+            return copy is not False and not self._keeps_link(name, file, copy)
+        return copy is not False and not goal.exists()
 
     @contextmanager
-    def filling(self, sides: Collection[str]) -> Iterator[None]:
-        """Make the folders of the sides, and keep the record. Raises VidmemError if the folder does not take the files."""
-        self._save()  # first, so that a killed run finds its sides again
+    def filling(self, sides: Collection[str], copies: Mapping[str, Path]) -> Iterator[None]:
+        """Make the folders of the sides, and keep the record. `copies` has the paths that it `lacks`, with their files.
+
+        Raises:
+            VidmemError: a side leads into the source, or the folder does not take the files.
+        """
+        source = (self.out.resolve() / self._source).resolve()
+        for side in sides:
+            target = (self.out / side).resolve()
+            if target.is_relative_to(source) or source.is_relative_to(target):
+                raise VidmemError("a folder of the split", "a link to the source", str(self.out / side), "remove the link")
+        for name, file in copies.items():
+            self._written[name] = _state(file)
+            self._new.setdefault(self._written[name], []).append(self.out / name)
+        self._save()  # first, so that a killed run finds its sides again, and takes no copy for a file of the user
         try:
             for side in sides:
                 (self.out / side).mkdir(exist_ok=True)
@@ -83,20 +108,22 @@ class SplitFolder:
         finally:
             self._save()
 
-    def bring(self, name: str, file: Path, copy: bool) -> None:
-        """Link or copy a file. What is there stays, except for outdated links, and outdated copies that nobody has edited."""
-        goal = self._claim(name, None if copy else file)
-        if goal.is_symlink():
-            return
-        if not copy and not goal.exists():
+    def bring(self, name: str, file: Path, copy: bool | None) -> None:
+        """Copy or link a file. What is there stays, except for outdated links, and outdated copies that nobody has edited.
+
+        Args:
+            copy: False makes a link, True a copy even in place of a link, and None a copy unless a link is there.
+        """
+        goal = self._claim(name, self._keeps_link(name, file, copy))
+        if copy is False and not goal.exists():
             goal.parent.mkdir(parents=True, exist_ok=True)
             make_link(goal, file)
+        if goal.is_symlink():
+            self.linked.append(name)
         elif goal.exists() and _state(goal) == _state(file):
             self._written[name] = _state(goal)
         elif self._may_replace(name, lambda: _hash(file)):
-            with file.open("rb") as opened:
-                write_atomic(goal, lambda written: shutil.copyfileobj(opened, written))
-            os.utime(goal, ns=(file.stat().st_atime_ns, file.stat().st_mtime_ns))
+            make_copy(goal, file)
             self._written[name] = _state(goal)
 
     def write(self, name: str, content: bytes) -> None:
@@ -120,7 +147,7 @@ class SplitFolder:
     def remove_leftovers(
         self, sides: Collection[str], sources: Mapping[str, Path], stems: Container[str], footage: Container[str]
     ) -> None:
-        """Remove what an earlier split wrote and this one did not, if it is unchanged and the source still has it.
+        """Remove what an earlier split wrote and this one did not, if it is unchanged and is not the last copy.
 
         Args:
             sources: path below a side -> the file of the source that would lie there.
@@ -140,15 +167,21 @@ class SplitFolder:
                 is_copy = self._written[name] == _state(path)
                 is_made = not is_copy and (posixpath.splitext(inner)[0] in stems or posixpath.dirname(inner) in stems)
                 is_last = is_copy and inner in sources and not _has_content_of(sources[inner], path)
-                if is_last or (inner not in sources and not is_made):
+                is_renamed = _state(path) in self._new and _hash(path) in self._hashes_of_new(_state(path))
+                if os.path.realpath(path) in footage:  # the source links to it
+                    self.orphans.append(name)
+                elif not is_renamed and (is_last or (inner not in sources and not is_made)):
                     self.orphans.append(name)
                 elif self._is_unchanged(name):
                     self._remove(name)
                 else:
                     self.edited.append(name)
 
-    def _claim(self, name: str, target: Path | None = None) -> Path:
-        """The path of a file that this split has. A link there is removed, unless it leads to `target`."""
+    def _keeps_link(self, name: str, file: Path, copy: bool | None) -> bool:
+        return not copy and os.path.realpath(self.out / name) == os.path.realpath(file)
+
+    def _claim(self, name: str, keeps_link: bool = False) -> Path:
+        """The path of a file that this split has. A link there is removed, unless it is to be kept."""
         self._placed.add(name)
         goal = self.out / name
         if goal.parent not in self._checked:
@@ -156,10 +189,9 @@ class SplitFolder:
                 hint = "remove the link; the split brings the files of each side itself"
                 raise VidmemError("a folder of the split", "a link to another folder", str(goal.parent), hint)
             self._checked.add(goal.parent)
-        if goal.is_symlink() and (target is None or os.path.realpath(goal) != os.path.realpath(target)):
+        if goal.is_symlink() and not keeps_link:
             goal.unlink()
-            if target is None:
-                self.unlinked.append(name)
+            self.unlinked.append(name)
         return goal
 
     def _is_unchanged(self, name: str) -> bool:
@@ -187,18 +219,6 @@ class SplitFolder:
         record = {"source": self._source, "against": self._against, "sides": self.sides}
         record |= {"written": self._written, "recipes": self.recipes}
         save_text(self.out / RECORD, json.dumps(record, indent=2, sort_keys=True) + "\n")  # ASCII holds any name of a file
-
-
-def make_link(goal: Path, file: Path) -> None:
-    """Make a relative link, which holds when both folders move. Raises VidmemError where links are not allowed."""
-    why = "none was made"
-    try:
-        goal.symlink_to(Path(relative(file.resolve(), goal.parent.resolve())))
-    except OSError as error:
-        why = str(error.strerror)
-    if not goal.is_symlink():
-        hint = "add --copy (in Python copy=True); Windows allows links only in its developer mode"
-        raise VidmemError("a folder in which links are allowed", why, str(goal.parent), hint)
 
 
 def _has_content_of(source: Path, copy: Path) -> bool:

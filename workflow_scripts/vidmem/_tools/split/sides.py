@@ -1,8 +1,10 @@
-"""Fills the sides of a split with what the trainer read before: links to footage, copies of the rest, and filtered lists.
+"""Fills the sides of a split with what the trainer read before: copies of its files, and filtered lists.
 
 Special cases:
-    * Videos and images become relative links. Captions, masks, labels and caches are copied, so that a captioner cannot
-      overwrite the originals.
+    * With `--no-copy`, videos and images become relative links. Captions, masks, labels and caches are still copied, so that a
+      captioner cannot overwrite the originals.
+    * The check of the room counts a clone like a copy. It counts a part of an archive, a table or an array by its fraction of
+      that file, so a compressed archive may need more. A split that fills the disk goes on when it is repeated.
     * A list (CSV, TSV, JSON, JSON lines, COCO, or `videos.txt` with `prompts.txt`) has the rows of its side, byte for byte.
       Only relative paths that would break are rewritten.
     * A list is filtered even if its paths have another folder, ending or case than the files. If such a path fits files of
@@ -26,6 +28,7 @@ import io
 import os
 import posixpath
 import re
+from collections import Counter
 from collections.abc import Iterator, Mapping
 from functools import cache
 from pathlib import Path
@@ -52,6 +55,7 @@ from ..._listing.folders.folder import REPEATED
 from ..._video.files import check_readable, state_of
 from ..._video.reels import Reel
 from ...errors import ClipError
+from .copying import check_room
 from .destinations import Destination, destinations
 from .folder import SplitFolder
 from .subsets import card_for, write_parquet, write_tar
@@ -62,6 +66,8 @@ FILE_NAME = re.compile(r"[^\s\"'<>/\\,;=|]+")
 TEST_FOLDER = re.compile(r"(val(id(ation)?)?|test(ing)?|eval)[-_ ]?(\d*|[AB])", re.I)
 BY_POSITION = ("sizes.json", "_info.json", "__len__", "wids-meta.json", "labels.npy", *PROMPT_LISTS)
 """Files that state the sizes of shards, or whose entries go by the order of the examples. They name no file to filter by."""
+PIXEL_ENDINGS = ("", ".png", ".tif")
+"""An item of an array or a stack becomes a folder of frames, an image or a page."""
 
 
 class Sides:
@@ -85,13 +91,15 @@ class Sides:
         self._unpacked: dict[str, str] = {}
         self._goals = {name: self._goal(name) for name in (*self._files.places, *self._shards)}
 
-    def fill(self, folder: SplitFolder, copy: bool) -> None:
-        """Write the sides, and remove what an earlier split wrote and this one would not.
+    def fill(self, folder: SplitFolder, copy: bool | None) -> None:
+        """Write the sides, and remove what an earlier split wrote and this one would not. For `copy`, see SplitFolder.bring.
 
         Raises:
-            VidmemError: the folder does not take the files.
+            VidmemError: the folder does not take the files. If it lacks the room, nothing has been written.
         """
-        with folder.filling(self._clip_ids):
+        copies, needed_bytes = self._lacking(folder, copy)
+        check_room(folder.out, needed_bytes, may_link=any(map(self._may_be_linked, copies.values())))
+        with folder.filling(self._clip_ids, {goal: Path(self._files.places[name].file) for goal, name in copies.items()}):
             for name in sorted(self.destinations.keys() - self._in_shards):
                 try:
                     for side in sorted(self.destinations[name].sides):
@@ -145,6 +153,34 @@ class Sides:
                     yield f"{name}: it points at the unsplit source. Change its paths before you train."
                 elif posixpath.basename(name) in BY_POSITION or footage.intersection(FILE_NAME.findall(text)):
                     yield f"{name}: it describes the unsplit set, and was copied as it is."
+
+    def _lacking(self, folder: SplitFolder, copy: bool | None) -> tuple[dict[str, str], int]:
+        """Path in the folder -> name, for the files that are still to be copied; and the bytes of all that is to be written."""
+        copies = {}
+        needed = 0.0
+        n_parts = Counter(place.file for place in self._files.places.values())
+        for name, destination in self.destinations.items():
+            file = Path(self._files.places[name].file)
+            if not destination.sides or not os.path.isfile(file):
+                continue
+            for side in destination.sides:
+                goal = f"{side}/{self._path_on_side(name)}"
+                if not self._is_brought_whole(name, side):
+                    needed += file.stat().st_size / n_parts[self._files.places[name].file] * self._unwritten(folder, name, side)
+                elif folder.lacks(goal, file, self._copy_of(name, copy)):
+                    copies[goal] = name
+                    needed += file.stat().st_size
+        return copies, round(needed)
+
+    def _unwritten(self, folder: SplitFolder, name: str, side: str) -> float:
+        """The fraction of a member, a table or an array that a side gets and does not have yet, 0 to 1."""
+        own = self._items_on(name, side)
+        if name in self._taken_apart:
+            stems = (folder.out / side / self._unpacked_name(item.name, "") for item in own)
+            own = [item for item, stem in zip(own, stems) if not any(os.path.exists(f"{stem}{end}") for end in PIXEL_ENDINGS)]
+        elif os.path.exists(folder.out / side / self._path_on_side(name)):
+            return 0.0
+        return len(own) / len(self._files.footage[name]) if self._files.footage.get(name) else 1.0
 
     def _torn_rows(self, name: str) -> int:
         on_any_side = self._examples.rows_about(name, set[str]().union(*self._clip_ids.values()))
@@ -208,33 +244,44 @@ class Sides:
         packed = (item for item in self._files.items.values() if item.place.part)
         return stems.union(self._files.videos_of_frames, (self._unpacked_name(item.name, "") for item in packed))
 
-    def _place(self, folder: SplitFolder, name: str, side: str, copy: bool) -> None:
+    def _items_on(self, name: str, side: str) -> list[Item]:
+        return [self._files.items[clip_id] for clip_id in self._files.footage.get(name, ()) if clip_id in self._clip_ids[side]]
+
+    def _is_brought_whole(self, name: str, side: str) -> bool:
+        """Whether a side gets a file of the source as it is."""
+        is_rewritten = name in self._taken_apart or name in self._examples.lists or name == "README.md"
+        is_table = name in self._examples.rows and self._items_on(name, side)
+        return not (is_rewritten or is_table or self._files.places[name].part)
+
+    def _place(self, folder: SplitFolder, name: str, side: str, copy: bool | None) -> None:
         goal = f"{side}/{self._goals[name]}"
         file = Path(self._files.places[name].file)
         check_readable(file)
-        items = [self._files.items[clip_id] for clip_id in self._files.footage.get(name, ())]
-        own = [item for item in items if item.clip_id in self._clip_ids[side]]
-        if name in self._taken_apart:
-            for item in own:
+        if self._is_brought_whole(name, side):
+            folder.bring(goal, file, self._copy_of(name, copy))
+        elif name in self._taken_apart:
+            for item in self._items_on(name, side):
                 self._place_pixels(folder, item, side)
         elif name in self._examples.lists or self._files.places[name].part:
             folder.write(goal, self._content(name, side))
-        elif name in self._examples.rows and own:
+        elif name in self._examples.rows:
             self._place_rows(folder, name, side)
-        elif name == "README.md":
+        else:
             on_side = (other for other, destination in self.destinations.items() if side in destination.sides)
             folder.write(goal, card_for(file.read_bytes(), {self._path_on_side(other) for other in on_side}))
-        else:
-            folder.bring(goal, file, copy or not self._may_be_linked(name, items))
 
     def _path_on_side(self, name: str) -> str:
         return self._files.name_of(self._files.places[name].file) if name in self._in_shards else self._goals[name]
 
-    def _may_be_linked(self, name: str, items: list[Item]) -> bool:
+    def _copy_of(self, name: str, asked: bool | None) -> bool | None:
+        return asked if self._may_be_linked(name) else True
+
+    def _may_be_linked(self, name: str) -> bool:
         """Tools write captions, masks and caches in place, and would write through a link into the source."""
-        if not items:
+        clip_ids = self._files.footage.get(name)
+        if not clip_ids:
             return ending_of(name) in VIDEO_SUFFIXES and self._examples.kind_of(name) != MASK
-        is_mask = bool(self._examples.parts[items[0].clip_id].role) and self._examples.kind_of(name) == MASK
+        is_mask = bool(self._examples.parts[clip_ids[0]].role) and self._examples.kind_of(name) == MASK
         return is_footage(name) and not is_mask
 
     def _content(self, name: str, side: str) -> bytes:

@@ -93,9 +93,8 @@ def write_settings(given: argparse.Namespace) -> Path:
     if given.command == "split":
         out = os.path.abspath(given.out)
         SplitFolder(given.out, folders["training"], [*folders.values()][1:])  # refuses a folder that is not ours
-        settings |= {
-            "seed": given.seed,
-            "split": {"out": out, "held_out": given.share, "scenes": given.scenes, "copy": given.copy},
-        }
+        # These two hold only for the call that states them. A stored false may be an earlier default, which nobody asked for.
+        stated = {key: value for key in ("scenes", "copy") if (value := getattr(given, key)) is not None}
+        settings |= {"seed": given.seed, "split": {"out": out, "held_out": given.share, **stated}}
     save_configuration(file, settings)
     return file

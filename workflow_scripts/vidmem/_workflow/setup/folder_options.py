@@ -244,9 +244,17 @@ def add_duplicate_options(parser: argparse.ArgumentParser, splits: bool) -> None
             metavar="N",
             help="seed of the random choice; default: %(default)s",
         )
-        parser.add_argument("--scenes", action="store_true", help="keep the items of one scene on one side, too")
+        parser.add_argument(
+            "--scenes",
+            action=argparse.BooleanOptionalAction,
+            help="keep the items of one scene on one side; default: on, except between the sources that --sources states",
+        )
         _add_sources(parser)
-        parser.add_argument("--copy", action="store_true", help="copy the files in place of linking them")
+        parser.add_argument(
+            "--copy",
+            action=argparse.BooleanOptionalAction,
+            help="--no-copy makes links to videos and images, and --copy replaces such links; default: new files are copied",
+        )
     parser.add_argument(
         "--against",
         type=Path,
