@@ -5,6 +5,7 @@
 Each kind is a folder beside this file. Without a kind, all are made.
 
     audits      the audit in the folder audit, with the commit's own thresholds; and in unfinished, what a kill leaves of it
+    generated   `vidmem content --model` with options for its samples
     folders     `vidmem audit` of two folders with whole videos
     decisions   what changes in that audit when decisions are saved on its page and applied by --labels; needs Chromium
     duplicates  `vidmem duplicates`
@@ -72,6 +73,8 @@ INVERT = ("invert", "items", "--model", "google/ddpm-cifar10-32", "--held-out", 
           "--device", "cpu", "--max-steps", "1", "--steps", "2", "--plan", "batch=1", "--plan", "samples=1")  # fmt: skip
 FIRST_PASS = (*FOLDERS[:5], "--cores", "2", "--config", "first_pass=True", FOLDERS[-1])
 LITERATURE = ("literature", "--held-out", "unseen", *FOLDERS[1:], "corpora={training: {size: [32, 32]}}")
+GENERATED = ("content", "--training", "clips", "--model", "model", "--cores", "2")
+SAMPLING = ("--samples", "1", "--steps", "3", "--guidance", "2")
 ARRAYS = ("audit", "--training", "data.npz", "--generated", "samples.npy", "--name", "samples", *FOLDERS[5:])
 
 
@@ -202,6 +205,17 @@ def make_audits(checkout: Path, _: Path, exhibit: Path) -> None:
     pack(checkout, halves, MUSEUM / "unfinished" / exhibit.name)
 
 
+def make_generated(checkout: Path, folder: Path, exhibit: Path) -> None:
+    """The model is not packed. It is a copy of reference_models/text-to-image."""
+    shutil.copytree(checkout / "reference_models/text-to-image", folder / "model")
+    (folder / "clips").mkdir()
+    for name in ("chelsea", "coffee"):
+        write_photograph(name, folder / f"clips/{name}.jpg", (64, 64))
+        (folder / f"clips/{name}.txt").write_text(f"a photograph of {name}")
+    run_python(checkout, folder, "-m", "vidmem", *GENERATED, *SAMPLING)
+    pack(folder, ("clips/*", "results/model/**/*", ".snakemake/metadata/**/*"), exhibit)
+
+
 def make_folders(checkout: Path, folder: Path, exhibit: Path) -> None:
     audit_folders(checkout, folder)
     pack(folder, FOLDERS_PACKED, exhibit)
@@ -226,8 +240,8 @@ def make_duplicates(checkout: Path, folder: Path, exhibit: Path) -> None:
 def make_splits(checkout: Path, folder: Path, exhibit: Path) -> None:
     write_footage(folder / "footage")
     run_python(checkout, folder, "-m", "vidmem", *SPLIT)
-    stored = folder / "results/footage-duplicates/duplicates.yaml"  # the command writes the absolute path of --out there
-    stored.write_text(stored.read_text().replace(str(folder.resolve()), "../.."))
+    for stored in folder.glob("results/footage-duplicates/*.yaml"):  # the command writes the absolute path of --out there
+        stored.write_text(stored.read_text().replace(str(folder.resolve()), "../.."))
     pack(folder, ("data/**/*", *FOOTAGE_PACKED), exhibit)
 
 
@@ -366,6 +380,7 @@ def make_pairs(checkout: Path, folder: Path, exhibit: Path) -> None:
 
 MAKERS = {
     "audits": make_audits,
+    "generated": make_generated,
     "folders": make_folders,
     "decisions": make_decisions,
     "duplicates": make_duplicates,

@@ -44,7 +44,7 @@ def long_jobs(jobs: set[tuple[str, str]]) -> set[tuple[str, str]]:
     return {(rule, output) for rule, output in jobs if rule in LONG and "/controls-" not in output}
 
 
-@pytest.mark.parametrize("release", slow_except(EXHIBITS, "c2f3d33", "b8fa1d5", "22ea0ed", "6e8024d6"))
+@pytest.mark.parametrize("release", slow_except(EXHIBITS, "c2f3d33", "b8fa1d5", "22ea0ed", "c2e243a0"))
 def test_a_finished_audit_is_taken_over(release, project, run):
     folder = opened(release, project())
     jobs = planned(run, folder)
@@ -149,7 +149,7 @@ def test_what_is_out_of_date_stays_so_if_it_is_not_asked_for(project, run):
     assert ("write_thresholds", "results/museum/thresholds.json") in before & planned(run, folder)
 
 
-@pytest.mark.parametrize("release", slow_except(EXHIBITS, "c2f3d33", "6e8024d6"))
+@pytest.mark.parametrize("release", slow_except(EXHIBITS, "c2f3d33", "c2e243a0"))
 def test_another_setting_makes_again_what_depends_on_it(release, project, run):
     folder = opened(release, project())
     shutil.rmtree(folder / ".snakemake")
@@ -191,5 +191,6 @@ def test_a_finished_audit_keeps_its_scores(release, project, run):
     if release == "b8fa1d5":  # stored by a CPU that rounded one vector of a cropped view to below EPSILON; 653d54d has it right
         both["value"] = both["value"].mask((both["value"] - 0.038498).abs() < 1e-6, 0.0391535)
     pd.testing.assert_series_equal(both["value"], both["value_now"], check_names=False, atol=1e-6)
-    assert re.search(r"inversion pixels were begun by an earlier version.* --cores all --forcerun invert_images", ended.text)
+    advice = re.search(r"inversion pixels were begun by an earlier version.* --cores all --forcerun invert_images", ended.text)
+    assert bool(advice) == (release != "c2e243a0")  # the others stored inversions under another test
     assert planned(run, folder) == set()

@@ -26,6 +26,7 @@ def test_it_is_resumed_with_its_scores(release, weights, user_cache, tmp_path, m
     pd.testing.assert_frame_equal(pd.read_csv(results / "invmm.csv")[list(scores)], scores)
     assert summary.keys() <= json.loads((results / "invmm.json").read_text()).keys()
     assert (results / "invmm.html").is_file()
-    assert json.loads((results / "invmm.json").read_text())["settings"]["verify"] is False
-    assert "To compute them again, delete results/inverted/inversions" in capsys.readouterr().out
+    has_verified = release == "c2e243a0"
+    assert json.loads((results / "invmm.json").read_text())["settings"]["verify"] is has_verified
+    assert ("To compute them again, delete results/inverted/inversions" in capsys.readouterr().out) is not has_verified
     assert list(results.glob("earlier-*")) == []
