@@ -15,7 +15,8 @@ UNUSED_FEATURES = [
     "AimEnabled", "AvoidUnnecessaryBeforeUnloadCheckSync", "DestroyProfileOnBrowserClose", "LensOverlay", "MediaRouter",
     "NetworkTimeServiceQuerying", "OptimizationHints", "PaintHolding", "PreconnectToSearch", "ThirdPartyStoragePartitioning",
 ]  # fmt: skip
-OPTIONS = ["--no-sandbox", f"--disable-features={','.join(UNUSED_FEATURES)}", "--host-resolver-rules=MAP * ~NOTFOUND"]
+NO_NETWORK = "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"
+OPTIONS = ["--no-sandbox", f"--disable-features={','.join(UNUSED_FEATURES)}", NO_NETWORK]
 SMALL_WINDOW = {"width": 800, "height": 600}
 """Drawing a frame and taking a screenshot cost by the pixel."""
 
@@ -54,15 +55,19 @@ def browser_name(request):
     return request.param
 
 
+def address_of(page):
+    return page if isinstance(page, str) else page.as_uri()
+
+
 @pytest.fixture
 def new_tab(browser_name, request):
-    """Opens a page in each browser in turn. The tabs of one test share their storage, and the viewer starts paused."""
+    """Opens a file or an address in each browser in turn. The tabs of a test share their storage, and start paused."""
     if browser_name == "firefox":
         running = request.getfixturevalue("firefox")
         tabs = []
 
         def open_in_firefox(path):
-            tabs.append(running.new_tab(path.as_uri()))
+            tabs.append(running.new_tab(address_of(path)))
             return tabs[-1]
 
         yield open_in_firefox
@@ -75,7 +80,7 @@ def new_tab(browser_name, request):
 
     def open_in_chromium(path):
         page = context.new_page()
-        page.goto(path.as_uri(), timeout=60000)
+        page.goto(address_of(path), timeout=60000)
         return page
 
     yield open_in_chromium

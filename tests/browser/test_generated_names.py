@@ -3,6 +3,7 @@
 import csv
 
 import pandas as pd
+from viewing import wait_until_seen
 
 
 def test_generated_samples_are_named_by_prompt_and_seed(opened, smoke):
@@ -17,6 +18,8 @@ def test_generated_samples_are_named_by_prompt_and_seed(opened, smoke):
     seed = int(name.rpartition("seed ")[2])
     sample = samples[samples["seed"] == seed].iloc[0]
     assert name == f"“{sample['caption']}”, seed {seed}"
+    page.locator("#stage").scroll_into_view_if_needed()
+    wait_until_seen(page)
     page.keyboard.press("c")
     with page.expect_download() as download:
         page.keyboard.press("w")

@@ -4,7 +4,7 @@ import time
 
 import pytest
 from firefox import running_firefox
-from viewing import FPS, PATIENCE_S, eventually, numbers_shown, page_of_files, press, scrub_to, text_of, write_numbered
+from viewing import FPS, PATIENCE_S, eventually, numbers_shown, page_of_files, press, shows_frames, text_of, write_numbered
 
 from sweeps import slow_except
 
@@ -23,13 +23,6 @@ LATE = {
     "sound-first.webm": {"first_s": 4.5, "sound_s": 3.0},
 }
 """Name of a file -> how it is written."""
-
-
-def shows_frames(tab, times, numbers):
-    """Go to some times of the viewer, and compare both sides with the number that is right there."""
-    for seconds, number in zip(times, numbers, strict=True):
-        scrub_to(tab, seconds)
-        assert eventually(lambda: numbers_shown(tab), (number, number)) == (number, number), f"at {seconds} s"
 
 
 @pytest.mark.parametrize("name", slow_except(LATE, "segment.mkv", "sound-first.mp4"))

@@ -10,7 +10,7 @@ import av
 import numpy as np
 import pytest
 from PIL import Image
-from viewing import eventually, scrub_to
+from viewing import eventually, scrub_to, wait_until_seen
 
 import vidmem
 from forked_snakemake import command
@@ -51,6 +51,8 @@ def names(page):
 def go_to(page, sample):
     while names(page)[1] != sample:
         page.keyboard.press("ArrowRight")
+    page.locator("#stage").scroll_into_view_if_needed()
+    wait_until_seen(page)
 
 
 def saved(page, path):
@@ -99,6 +101,7 @@ def review(opened, folder):
     page.keyboard.press("z")
     assert HOSTILE in names(page)
     assert "Your decision" not in page.inner_text("#pair-head")
+    wait_until_seen(page)
     page.keyboard.press("u")
     page.reload()
     go_to(page, HOSTILE)
@@ -195,6 +198,7 @@ def test_the_list_to_keep_follows_a_decision(opened, folder):
     assert (results / "keep.txt").read_text().split() == ["whole.mp4"]
     page = opened(results / "duplicates.html")
     assert names(page) == ["whole.mp4", "part.mp4"]
+    wait_until_seen(page)
     page.keyboard.press("s")
     saved(page, folder / "apart.csv")
     for labels in (["--labels", "apart.csv"], []):

@@ -13,7 +13,7 @@ import av
 import numpy as np
 from PIL import Image
 
-from vidmem._audit.report.pages.previews import ROOM, Shown, Side, previews
+from vidmem._audit.report.pages.previews import ROOM, Address, Shown, Side, previews
 from vidmem._audit.report.pages.rendering import data_address, render_page
 from vidmem._audit.report.pages.source_files import SourceFiles
 from vidmem._datasets.recording import Recording, content_fingerprint
@@ -74,13 +74,15 @@ def write_page(page: Path, pairs: Sequence[dict], videos: dict | None = None, la
     return page
 
 
-def page_of_files(left: Path, right: Path, span: Sequence[float], with_previews: bool = True, **more: Any) -> Path:
+def page_of_files(
+    left: Path, right: Path, span: Sequence[float], with_previews: bool = True, address: Address = data_address, **more: Any
+) -> Path:
     """A page beside two files, which plays them as one pair. `more` are further keys of the pair."""
     page = left.with_name("page.html")
     videos = recording(left), recording(right)
     sides = [{"name": Path(video.file).name, "role": "keep"} | SourceFiles(page).describe(video) for video in videos]
     shown = [Shown("0", [Side(videos[0], span[0], span[3]), Side(videos[1], span[1])], span[2])] if with_previews else []
-    media = dict(previews(shown, 1, data_address, ROOM))
+    media = dict(previews(shown, 1, address, ROOM))
     for own in media.values():
         own["warp"] = None  # stripes have no keypoints to register
     return write_page(page, [{"sides": sides, "span": span} | more], media)
@@ -97,6 +99,12 @@ def eventually(look: Callable[[], Any], wanted: Any) -> Any:
 def press(tab: Any, *keys: str) -> None:
     for key in keys:
         tab.evaluate("(key) => document.querySelector(`#viewer [data-key='${key}']`).click()", key)
+
+
+def wait_until_seen(page: Any) -> None:
+    """Wait as a person would, until the pair is drawn and could be judged."""
+    page.wait_for_timeout(350)
+    eventually(lambda: page.get_attribute("#stage", "aria-busy"), "false")
 
 
 def text_of(tab: Any, selector: str) -> str:
@@ -125,3 +133,10 @@ def numbers_shown(tab: Any) -> tuple[int, int]:
         levels = [screen[round(y), round(x + width * ((bit + 0.5) / BITS - 0.5))] for bit in range(BITS)]
         numbers.append(sum(1 << bit for bit, level in enumerate(levels) if level > 128))
     return numbers[0], numbers[1]
+
+
+def shows_frames(tab: Any, times: Sequence[float], numbers: Sequence[int]) -> None:
+    """Go to some times of the viewer, and compare both sides with the number that is right there."""
+    for seconds, number in zip(times, numbers, strict=True):
+        scrub_to(tab, seconds)
+        assert eventually(lambda: numbers_shown(tab), (number, number)) == (number, number), f"at {seconds} s"

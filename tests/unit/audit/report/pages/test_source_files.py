@@ -4,7 +4,7 @@ import struct
 
 import pytest
 
-from long_videos import FPS, seconds, write
+from long_videos import FPS, HEIGHT, WIDTH, seconds, write
 from vidmem._audit.report.pages.browser_trials import EDIT_LIST, REORDERED_MATROSKA, browser_trials
 from vidmem._audit.report.pages.source_files import timing_of
 
@@ -20,7 +20,9 @@ from vidmem._audit.report.pages.source_files import timing_of
 )
 def test_the_time_of_the_first_frame_and_the_traits_of_a_file_are_found(tmp_path, name, offset, first_frame_s, trials):
     file = write(tmp_path / name, seconds("two", 0, 2), output_ts_offset=str(offset))
-    assert timing_of(file) == {"first_frame_s": first_frame_s, "frame_s": 1 / FPS, "trials": trials}
+    timing = timing_of(file)
+    assert timing.pop("end_s") >= 2 + offset
+    assert timing == {"first_frame_s": first_frame_s, "frame_s": 1 / FPS, "size": (WIDTH, HEIGHT), "trials": trials}
 
 
 def test_a_file_whose_edit_list_joins_two_parts_is_not_played(tmp_path):

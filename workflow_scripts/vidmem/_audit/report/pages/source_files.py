@@ -4,6 +4,10 @@ Special cases:
     * The viewer is tested in Chromium and Firefox. It counts seconds from the first frame of a file.
     * If the browser cannot seek to the right frames, the viewer plays a preview of up to three seconds, and says so. That can
       happen with files that were cut without re-encoding, with several video tracks, and in Firefox with Matroska files.
+    * From a server that cannot seek, such as `python -m http.server`, the viewer downloads a whole file of up to 1 GB. The
+      preview stands in until then, and for a larger file.
+    * The preview also stands in for a file that is gone or has changed. A page that is opened from the disk notices a later
+      change only by the size of the frames or the length of the video.
     * If a copy runs backwards, so does the training video beside it. A large file then plays in jumps.
 """
 
@@ -16,6 +20,7 @@ from typing import Any
 from urllib.parse import quote
 
 import av
+from PIL import Image
 
 from ...._base.machine.system import relative
 from ...._datasets.recording import Recording
@@ -33,7 +38,7 @@ REORDERED_PACKETS = 16
 
 
 class SourceFiles:
-    """The source files of the clips of one page. Each file is opened once, however many pairs it is in."""
+    """The source files of the clips of one page. Each clip is looked at once, however many pairs it is in."""
 
     def __init__(self, page: Path) -> None:
         self._folder = page.resolve().parent
@@ -42,8 +47,9 @@ class SourceFiles:
         """What the viewer knows of a clip's file.
 
         Returns:
-            `seconds` of a video. If a browser may show the file, also its `url` as seen from the page, and for a video its
-            `timing` (see timing_of) and the `fps` at which it was searched.
+            `seconds` of a video. If a browser may show the file, also its `url` as seen from the page, its `bytes`, and the
+            width and height of its stored frames as `size`. For a video, also its `timing` (see timing_of) and the `fps` at
+            which it was searched.
         """
         if video is None or video.held is not None:
             return {}
@@ -51,19 +57,28 @@ class SourceFiles:
         file = Path(video.file)
         if video.part or video.crop or file.suffix.lower() not in (VIDEO_ENDINGS if video.fps else IMAGE_ENDINGS):
             return found
-        if video.fps:
-            timing = _known_timing(file.absolute(), state_of(file)) if os.path.isfile(file) else None
-            if timing is None:
-                return found
-            found |= {"timing": timing, "fps": video.fps}
+        facts = _facts_of(file.absolute(), state_of(file), video) if os.path.isfile(file) else None
+        if facts is None:
+            return found
+        found |= facts
         path = relative(file.resolve(), self._folder)
         return found | {"url": Path(path).as_uri() if Path(path).is_absolute() else quote(path, errors="surrogateescape")}
 
 
 @lru_cache(16384)
-def _known_timing(file: Path, state: tuple[int, ...]) -> dict[str, Any] | None:
-    """The timing_of a file in some state. `--follow` asks for it again with every page."""
-    return timing_of(file)
+def _facts_of(file: Path, state: tuple[int, ...], video: Recording) -> dict[str, Any] | None:
+    """The keys of `describe` that are read from a file; None if it is not to be shown. `--follow` asks with every page."""
+    try:
+        if video.fingerprint and video.fingerprint != video.fingerprint_of(video.content()):
+            return None
+        if not video.fps:
+            with Image.open(file) as image:
+                return {"bytes": file.stat().st_size, "size": image.size}
+        if (timing := timing_of(file)) is None:
+            return None
+        return {"bytes": file.stat().st_size, "size": timing.pop("size"), "timing": timing, "fps": video.fps}
+    except (ClipError, OSError, Image.DecompressionBombError):
+        return None
 
 
 def timing_of(file: Path) -> dict[str, Any] | None:
@@ -71,7 +86,8 @@ def timing_of(file: Path) -> dict[str, Any] | None:
 
     Returns:
         `first_frame_s`, the time that the file states for the frame from which vidmem counts seconds; `frame_s`, the length
-        of a frame; and `trials`, the names of those browser_trials that a browser must pass to play the file.
+        of a frame; `end_s`, the latest time that the file states, or 0; `size`, the width and height of a stored frame;
+        and `trials`, the names of those browser_trials that a browser must pass to play the file.
         None if the file cannot be read, or if a browser may show other frames than vidmem read.
     """
     try:
@@ -108,6 +124,8 @@ def _timing_of_stream(container: av.container.InputContainer, stream: av.VideoSt
     return {
         "first_frame_s": round(float(min(shown) * stream.time_base), 4),
         "frame_s": round(1 / float(stream.guessed_rate or stream.average_rate or 25), 4),
+        "end_s": round((max(0, container.start_time or 0) + container.duration) / av.time_base, 2) if container.duration else 0,
+        "size": (stream.codec_context.width, stream.codec_context.height),
         "trials": [name for name, holds in traits.items() if holds],
     }
 

@@ -2,6 +2,8 @@
 // Seconds count from the first frame of the source file, as everywhere in vidmem. Browsers count otherwise; see findOrigin.
 const clamp = (value, low, high) => Math.max(low, Math.min(high, value));
 
+const MAX_DRIFT_S = 0.3;  // how far a video may be from the second that it should show
+
 const newVideo = () => Object.assign(document.createElement("video"), {muted: true, playsInline: true, preload: "auto"});
 
 // Previews are H.264, as most source files are. On Linux, some browsers leave its decoder to the system, which may have none.
@@ -65,46 +67,66 @@ const extendDuration = async (video, end) => {
   }
 };
 
+// Whether a loaded file cannot be the one that the page was made with. A page may read no byte of a local file.
+const isAnotherFile = (element, {size, timing}) => {
+  const MAX_EXTRA_S = 1;
+  if (!size) return false;
+  if (!timing) return element.naturalWidth * element.naturalHeight !== size[0] * size[1];  // a browser may turn it
+  // A browser stretches one side of a video whose pixels are not square.
+  const hasItsSize = size.includes(element.videoWidth) || size.includes(element.videoHeight);
+  return !hasItsSize || (Boolean(timing.end_s) && Number.isFinite(element.duration) && element.duration > timing.end_s + MAX_EXTRA_S);
+};
+
 class Player {
   // `preview` may be missing. `shows` is "source", "preview" or "flow". `onChange` is called when there is more to show or to tell.
+  // `trouble` is one of the TROUBLES if it has given up its source file, or its preview.
   constructor(side, preview, shows, onChange) {
-    Object.assign(this, {side, preview, onChange, element: null, isInDoubt: false});
+    Object.assign(this, {side, preview, onChange, element: null, trouble: "", closing: new AbortController()});
     if (shows === "source") this.loadSource();
     else this.loadPreview(shows === "flow" ? preview.flow : preview);
   }
 
   // `first` and `last` are the seconds that it can show, and `origin` is the browser's time of `first`, or null while unknown.
   // `pace` is the browser's seconds in one of ours.
-  loadSource() {
-    const LOST_END_S = 0.5;
+  async loadSource() {
+    const PATIENCE_MS = 1000;
     const {side} = this;
-    const isVideo = side.seconds > 0;
-    const element = isVideo ? newVideo() : new Image();
-    Object.assign(this, {isSource: true, first: 0, last: side.seconds || 0, pace: 1, origin: isVideo ? null : 0, isCutShort: false});
-    const fallBack = () => {
-      if (this.element !== element) return;
-      this.loadPreview(this.preview);
-      this.onChange(true);
-    };
-    element.addEventListener("error", fallBack);
-    const finding = isVideo ? findOrigin(element, side.timing) : null;
-    this.load(element, side.url);
-    finding?.then(async (origin) => {
-      if (origin) await extendDuration(element, origin + side.seconds - side.timing.frame_s / 2);
-      if (this.element !== element) return;
-      if (!element.videoWidth) return fallBack();
-      // If much of the end is missing, the browser is wrong about the file, or the file was replaced since it was searched.
-      const reachable = element.duration - origin;
-      this.isInDoubt = origin === null || reachable < side.seconds - LOST_END_S;
-      if (this.isInDoubt) return fallBack();
-      this.origin = origin;
-      this.isCutShort = reachable < side.seconds - side.timing.frame_s / 2;
-      this.last = Math.min(side.seconds, reachable);
-      this.onChange(true);
-    });
+    const element = side.seconds > 0 ? newVideo() : new Image();
+    this.release();
+    Object.assign(this, {isSource: true, first: 0, last: side.seconds || 0, pace: 1, origin: null, isCutShort: false, trouble: ""});
+    const standIn = setTimeout(() => this.giveUp(element, TROUBLES.loading), PATIENCE_MS);
+    const checking = this.check(element);
+    const {trouble} = await this.load(element, side.url, side.bytes);
+    clearTimeout(standIn);
+    if (this.trouble !== TROUBLES.loading || this.closing.signal.aborted) return this.giveUp(element, trouble || await checking);
+    // The preview has stood in during a download, which is now kept.
+    if (trouble) this.trouble = trouble;
+    else this.loadSource();
+    return this.onChange(true);
   }
 
-  loadPreview(file) {
+  // Finds the `origin` of a source file as it loads, or gives one of the TROUBLES.
+  async check(element) {
+    const LOST_END_S = 0.5;
+    const {side} = this;
+    const isVideo = element instanceof HTMLVideoElement;
+    const origin = isVideo ? await findOrigin(element, side.timing) : await reaches(element, "load").then(() => 0);
+    if (origin) await extendDuration(element, origin + side.seconds - side.timing.frame_s / 2);
+    if (this.element !== element || !this.size[0]) return TROUBLES.missing;
+    if (isAnotherFile(element, side)) return TROUBLES.changed;
+    if (isVideo) {
+      // If much of the end is missing, the browser is wrong about the file, or the file was replaced since it was searched.
+      const reachable = element.duration - origin;
+      if (origin === null || reachable < side.seconds - LOST_END_S) return TROUBLES.doubt;
+      this.isCutShort = reachable < side.seconds - side.timing.frame_s / 2;
+      this.last = Math.min(side.seconds, reachable);
+    }
+    this.origin = origin;
+    this.onChange(true);
+    return "";
+  }
+
+  async loadPreview(file) {
     const {preview} = this;
     const isVideo = Boolean(file) && preview.frames > 1;
     const first = file ? preview.first_s : 0;
@@ -112,22 +134,42 @@ class Player {
     // A preview is encoded at a whole number of frames a second.
     const pace = isVideo ? preview.fps / Math.max(1, Math.round(preview.fps)) : 1;
     Object.assign(this, {isSource: false, first, last, pace, origin: 0, isCutShort: false});
-    this.close();
-    if (file) this.load(isVideo ? newVideo() : new Image(), file.address);
+    this.release();
+    if (!file) return;
+    const element = isVideo ? newVideo() : new Image();
+    this.giveUp(element, (await this.load(element, file.address)).trouble);
   }
 
-  load(element, address) {
+  // Gives what locateFile says of the file.
+  async load(element, url, bytes) {
+    Object.assign(this, {element, sought: null, target: null});
+    element.addEventListener("error", () => this.giveUp(element, TROUBLES.missing));
+    element.addEventListener("seeked", () => this.checkSeek());
     for (const event of ["load", "loadeddata", "seeked"]) element.addEventListener(event, () => this.onChange(false));
-    element.src = address;
-    this.element = element;
-    this.sought = null;
+    const found = await locateFile(url, bytes, this.closing.signal);
+    if (this.element === element && !found.trouble) element.src = found.url || URL.createObjectURL(found.blob);
+    return found;
+  }
+
+  // If there is trouble with an element, the preview takes the place of the source file, and nothing that of the preview.
+  giveUp(element, trouble) {
+    if (!trouble || this.element !== element) return;
+    this.trouble ||= trouble;
+    this.loadPreview(this.isSource ? this.preview : null);
+    this.onChange(true);
   }
 
   // Frees the decoder.
-  close() {
+  release() {
+    if (this.element?.src.startsWith("blob:")) URL.revokeObjectURL(this.element.src);
     this.video?.removeAttribute("src");
     this.video?.load();
     this.element = null;
+  }
+
+  close() {
+    this.closing.abort();
+    this.release();
   }
 
   get video() {
@@ -140,13 +182,14 @@ class Player {
 
   // Whether it is loading or seeking, so that the other side has to wait.
   get isBusy() {
-    const {video} = this;
-    return Boolean(video && !video.error && (this.origin === null || video.seeking || video.readyState < 2));
+    const {element, video} = this;
+    if (!element) return this.trouble === TROUBLES.loading;
+    return this.origin === null || (video ? video.seeking || video.readyState < 2 : !element.naturalWidth);
   }
 
   // Whether it shows nothing, because it would need the preview of a video and this browser cannot decode one.
   get lacksDecoder() {
-    return !PLAYS_H264 && !this.isSource && (this.element ? Boolean(this.video) : this.side.seconds > 0);
+    return !PLAYS_H264 && !this.isSource && !this.element && (this.side.seconds > 0 || this.preview?.frames > 1);
   }
 
   // Programs for releases give one preview with both sides, of which `part` names one half.
@@ -176,21 +219,36 @@ class Player {
 
   // Brings the video to a second. With a speed above 0 it plays on from there, and with 0 it stands still.
   follow(second, speed) {
-    const MAX_DRIFT_S = 0.3;
     const {video} = this;
-    if (!video || this.origin === null || video.readyState < 1 || video.seeking) return;
+    this.checkSeek();
+    if (!video || video !== this.video || this.origin === null || video.readyState < 1 || video.seeking) return;
     const wanted = this.origin + Math.max(0.002, this.nearestSecond(second) - this.first) * this.pace;
     const late = wanted - video.currentTime;
     if (speed > 0 && second > this.first && second < this.last - 0.05) {
       video.playbackRate = speed * this.pace * clamp(1 + 3 * late, 0.5, 1.5);
       if (video.paused) video.play().catch(() => {});
-      if (Math.abs(late) > MAX_DRIFT_S) video.currentTime = wanted;
+      if (Math.abs(late) > MAX_DRIFT_S) this.seek(wanted);
       this.sought = null;
     } else if (this.sought !== wanted) {
       video.pause();
-      video.currentTime = wanted;
+      this.seek(wanted);
       this.sought = wanted;
     }
+  }
+
+  seek(time) {
+    this.target = time;
+    this.video.currentTime = time;
+    this.checkSeek();
+  }
+
+  // A browser that cannot seek reports no error. It stays where it is, or goes to the first frame.
+  checkSeek() {
+    const {video, target} = this;
+    if (!video || target === null || video.seeking) return;
+    this.target = null;
+    const short = target - video.currentTime;
+    if ((video.paused ? Math.abs(short) : short) > MAX_DRIFT_S) this.giveUp(video, TROUBLES.doubt);
   }
 
   // Fills a canvas with its frame, after an affine map in fractions of the canvas if there is one.

@@ -17,7 +17,8 @@ const startViewer = (pairs, videos, labels, stem = "decisions") => {
   const MODES = {1: "side", 2: "flicker", 3: "difference", 4: "flow"};
   const FLICKER_MS = 400;  // under three flashes a second (WCAG 2.3.1)
   const byId = (id) => document.getElementById(id), root = byId("viewer"), scrubber = byId("scrubber");
-  const figures = [...byId("stage").children], calm = matchMedia("(prefers-reduced-motion: reduce)").matches;
+  const stage = byId("stage");
+  const figures = [...stage.children], calm = matchMedia("(prefers-reduced-motion: reduce)").matches;
   const clock = (seconds) => `${Math.floor(seconds / 60)}:${(seconds % 60).toFixed(1).padStart(4, "0")}`;
   const moves = pairs.some((pair) => pair.kind === "motion");
   const state = {list: pairs, pair: pairs[0], mode: "side", other: false, previews: false, playing: false, time: 0, range: [0, 0], players: [], seen: true, dirty: true};
@@ -56,13 +57,18 @@ const startViewer = (pairs, videos, labels, stem = "decisions") => {
   // The times that can be played: all that there is of the right side, or else of the left one.
   const timeRange = () => {
     const [left, right] = state.players;
-    const [leftStart, rightStart, , speed] = state.pair.span;
+    const [leftStart, rightStart, length, speed] = state.pair.span;
     const leftRange = [left.first, left.last].map((second) => (second - leftStart) / speed).sort((a, b) => a - b);
     if (!right.moves) return left.moves && speed ? leftRange : null;
     const range = [right.first - rightStart, right.last - rightStart];
     // Where the browser cannot reach the last frames of the left side, a copy of them would look different.
     if (left.isCutShort && speed > 0 && !state.pair.further_spans) range[1] = clamp(leftRange[1] - 2 * INTO_FRAME_S, ...range);
     if (left.isCutShort && speed < 0 && !state.pair.further_spans) range[0] = clamp(leftRange[0], ...range);
+    // A preview that lacks a part of the match would stand still there, beside frames that it has no counterpart to.
+    if (!left.isSource && left.moves && speed && !state.pair.further_spans) {
+      if (leftRange[0] > MAX_DRIFT_S) range[0] = clamp(leftRange[0], ...range);
+      if (leftRange[1] < length - MAX_DRIFT_S) range[1] = clamp(leftRange[1] - 2 * INTO_FRAME_S, ...range);
+    }
     return range;
   };
 
@@ -91,15 +97,16 @@ const startViewer = (pairs, videos, labels, stem = "decisions") => {
       context.drawImage(canvas, 0, 0);
     }
   };
-  // The sides are drawn only when all have their frames, so that what is on the screen is in step.
-  const draw = (now, isBusy) => {
+  // The sides and their seconds are drawn only when all have their frames, so that what is on the screen is in step.
+  const draw = (now) => {
     const [left] = state.players;
     const places = positions();
     state.players.forEach((player, place) => {
       const figure = figures[place];
       drawTrack(figure, player, places[place]);
-      if (!isBusy && !figure.hidden && player.isReady) drawFrame(figure.firstElementChild, player, place === 1 && left.isReady && left, now);
+      if (!figure.hidden && player.isReady) drawFrame(figure.firstElementChild, player, place === 1 && left.isReady && left, now);
     });
+    stage.setAttribute("aria-busy", false);
   };
   // No browser plays a video backwards, or at an extreme speed. Both sides then seek from frame to frame, and wait for each other.
   const playsBySeeking = () => {
@@ -124,7 +131,7 @@ const startViewer = (pairs, videos, labels, stem = "decisions") => {
       follow();
       state.dirty = isBusy();
       scrubber.value = state.time;
-      draw(now, state.dirty);
+      if (!state.dirty) draw(now);
       if (state.playing && state.seen && !state.dirty) {
         advance(now);
         follow();
@@ -156,6 +163,8 @@ const startViewer = (pairs, videos, labels, stem = "decisions") => {
       const part = (tag, text, kind) => Object.assign(document.createElement(tag), {textContent: text, className: kind || ""});
       const how = !own.element ? "no preview" : own.isSource ? "" : own.side.url ? "preview" : "";
       figure.firstElementChild.setAttribute("aria-label", own.side.name);
+      figure.querySelector(".notice").textContent = own.element ? "" : `No picture.${own.trouble && ` The file ${own.trouble}.`}`;
+      if (!own.element) figure.firstElementChild.width += 0;  // which clears it
       figure.lastElementChild.replaceChildren(`${own.side.role[0].toUpperCase()}${own.side.role.slice(1)}: `, part("strong", own.side.name), " ", part("time", ""), how && ` (${how})`,
         part("span", [own.side.note, own.side.caption].filter(Boolean).join("; "), "file"));
     });
@@ -163,11 +172,11 @@ const startViewer = (pairs, videos, labels, stem = "decisions") => {
       flicker: "The right picture alternates between both: a copy stands still.", difference: "The right picture is their difference: black where they agree.",
       flow: "Colour shows the direction of motion.",
     }[mode];
-    const blank = players.filter((own) => !own.element);
+    const blank = players.filter((own) => !own.element && !own.preview);
     const lost = typeof media === "string" ? `No preview: ${media}.` : blank.length > 0 && "Only the strongest pairs have previews; report.pairs sets their number.";
-    const doubt = players.some((own) => own.isInDoubt) && "A source file is not played, because this browser may show other seconds of it than were compared.";
+    const troubles = players.filter((own) => own.trouble).map((own) => `The file ${own.side.name} ${own.trouble}.`);
     const noDecoder = players.some((own) => own.lacksDecoder) && "This browser cannot play H.264 videos, so a picture stays empty. Install FFmpeg and restart the browser, or use another one.";
-    byId("pair-words").textContent = [pair.words, told, isLaid && !(media || {}).warp && "They could not be registered, so they lie frame on frame.", doubt, noDecoder || lost].filter(Boolean).join(" ");
+    byId("pair-words").textContent = [pair.words, told, isLaid && !(media || {}).warp && "They could not be registered, so they lie frame on frame.", ...troubles, noDecoder || lost].filter(Boolean).join(" ");
     const pressed = {[Object.keys(MODES).find((key) => MODES[key] === mode)]: true, o: state.other, p: state.previews};
     const absent = {4: !players.some((own) => own.preview && own.preview.flow), o: players.length < 3, p: !players.some((own) => own.preview && own.side.url)};
     for (const button of root.querySelectorAll("#decisions button, #modes button")) {
@@ -199,7 +208,11 @@ const startViewer = (pairs, videos, labels, stem = "decisions") => {
     const previews = media.sides || (media.address ? [1, 2].map((part) => ({...media, part, frames: 16, first_s: pair.span[part - 1] - media.first / media.fps})) : []);
     if (state.mode === "flow" && !previews.some((one) => one.flow)) state.mode = "side";
     Object.assign(state, {pair, players: [], time: isNew ? pair.span[2] / 2 : time});
-    for (const canvas of isNew ? root.querySelectorAll("canvas") : []) canvas.width += 0;  // which clears it
+    if (isNew) {
+      stage.setAttribute("aria-busy", true);
+      for (const canvas of root.querySelectorAll("canvas")) canvas.width += 0;
+      releaseFocus();
+    }
     state.players = pair.sides.slice(0, previews.length > 2 ? 3 : 2).map((side, place) => newPlayer(side, previews[place] || side.still, place));
     // Without a preview nobody has tested whether a video flashes.
     play(isNew ? !calm && previews.length > 0 && !previews.some((one) => one.flickers) : state.playing);
@@ -224,11 +237,6 @@ const startViewer = (pairs, videos, labels, stem = "decisions") => {
     if (!state.list.length) byId("pair-head").prepend("No pair fits these filters. Still shown: ");
   };
   root.querySelector("form").addEventListener("change", arrange);
-  // After a choice by mouse, the keys belong to the viewer again. A choice by keyboard keeps its menu.
-  let byMouse = false;
-  root.addEventListener("pointerdown", () => { byMouse = true; });
-  root.addEventListener("keydown", () => { byMouse = false; });
-  root.addEventListener("change", (event) => byMouse && event.target.blur());
 
   const move = (by) => {
     const next = state.list[state.list.indexOf(state.pair) + by];
@@ -240,8 +248,8 @@ const startViewer = (pairs, videos, labels, stem = "decisions") => {
   };
   const press = (key) => {
     const name = pairName(state.pair), again = () => show(state.pair, state.time);
+    byId("refusal").textContent = "";
     if (key in DECISIONS && name) {
-      byKey.set(state.pair.key, state.pair);  // the search of the training data opens further pairs
       decisions.decide(state.pair, DECISIONS[key]);
       move(1);
     } else if (key === "z") {
@@ -262,14 +270,13 @@ const startViewer = (pairs, videos, labels, stem = "decisions") => {
     }
     return true;
   };
-  root.addEventListener("click", (event) => { const button = event.target.closest("button[data-key]"); if (button) press(button.dataset.key); });
-  scrubber.addEventListener("input", () => { state.time = scrubber.valueAsNumber; play(false); });
-  addEventListener("keydown", (event) => {
-    const key = event.key.length > 1 ? event.key : event.key.toLowerCase(), at = event.target;
-    const isTaken = at === scrubber ? key.startsWith("Arrow") : at.matches("#viewer select") ? !"csuzw".includes(key) : at.matches("input, select, textarea") || (key === " " && at.matches("button, summary"));
-    if (event.repeat && key in DECISIONS) return;  // a key that is held would decide on pairs unseen
-    if (state.seen && !isTaken && !event.ctrlKey && !event.metaKey && !event.altKey && press(key)) event.preventDefault();
+  const releaseFocus = connectControls(root, {
+    press,
+    isInSight: () => state.seen && !root.hidden,
+    isDrawn: () => stage.getAttribute("aria-busy") === "false",
+    refuse: (why) => { byId("refusal").textContent = `No decision was taken. ${why}`; },
   });
+  scrubber.addEventListener("input", () => { state.time = scrubber.valueAsNumber; play(false); });
   if (!pairs.length) return () => {};
   root.hidden = false;
   root.style.setProperty("--above", `${root.offsetTop}px`);  // the buttons then fit the first screen
