@@ -94,7 +94,7 @@ properties:
   cache:
     expert: true
     description: >-
-      The feature cache, which all runs and Python calls share. It holds small frames of the videos, and changes no result.
+      The feature cache, which all runs and Python calls share. It holds no frames, and changes no result.
     type: object
     additionalProperties: false
     properties:

@@ -3,9 +3,7 @@
 import errno
 import os
 import shutil
-import sqlite3
 from collections import Counter, defaultdict
-from contextlib import closing
 from functools import wraps
 from itertools import islice
 from pathlib import Path
@@ -22,7 +20,6 @@ from rough_flow import rough_flow
 from vidmem._api.results import read_matches
 from vidmem._audit.extract import indexing
 from vidmem._audit.pipeline import records
-from vidmem._audit.verify.moments import SOURCE_REACH_S
 from vidmem._base import cache as cache_module
 from vidmem._cli.command import snakemake_call
 from vidmem._datasets import reading
@@ -111,6 +108,11 @@ def in_full(work):
     return {name for name, frames in lengths.items() if len({int(8 * second) for second in work.decoded[name]}) >= frames}
 
 
+def seconds_decoded(work):
+    """Seconds of the frames that were decoded of each file, at the 8 Hz of a search. Controls and tables need a few."""
+    return {name: len({int(8 * second) for second in own}) / 8 for name, own in work.decoded.items()}
+
+
 def assert_equal(result, other):
     pd.testing.assert_frame_equal(result.matches, other.matches, check_exact=True)
     (one,), (two,) = (each.verdict["models"].values() for each in (result, other))
@@ -119,46 +121,36 @@ def assert_equal(result, other):
     pd.testing.assert_frame_equal(*tables, check_exact=True)
 
 
-def test_moved_files_are_neither_decoded_nor_embedded(first, again, work):
+def test_moved_files_are_neither_decoded_in_full_nor_embedded(first, again, work):
     (again / "samples").rename(again / "moved")
     assert_equal(scan(again, "moved"), first[1])
-    assert (dict(work.decoded), work.counts) == ({}, {})
+    assert (max(seconds_decoded(work).values()) <= 1.25, work.counts) == (True, {})
 
 
-def test_a_renamed_file_is_neither_decoded_nor_embedded(again, work):
+def test_a_renamed_file_is_neither_decoded_in_full_nor_embedded(again, work):
     (again / "samples/copy.mp4").rename(again / "samples/renamed.mp4")
     assert list(scan(again).copies["generated_file"]) == ["renamed.mp4"]
-    assert (dict(work.decoded), work.counts) == ({}, {})
+    assert (max(seconds_decoded(work).values()) <= 1.25, work.counts) == (True, {})
 
 
 @pytest.mark.slow
-def test_one_more_sample_decodes_only_itself(again, work):
+def test_one_more_sample_is_the_only_file_that_is_decoded_in_full(again, work):
     write(again / "samples/late.mp4", seconds("other", 3, 5))
     scan(again)
-    assert work.decoded.keys() == {"late.mp4"}
+    assert ([seconds_decoded(work)[name] for name in ("late.mp4", "copy.mp4", "new.mp4")], in_full(work)) == (
+        [2, 1 / 8, 1 / 8],
+        set(),
+    )
 
 
 @pytest.mark.slow
 def test_one_more_copy_also_decodes_the_seconds_around_its_match(again, work):
-    """The cache has only the sampled frames, and a copy is compared with all frames of its source."""
-    write(again / "samples/late.mp4", seconds("one", 9.5, 11.5))
-    result = scan(again)
-    assert work.decoded.keys() == {"late.mp4", "one.mp4"}
-    assert np.ptp([*work.decoded["one.mp4"]]) <= 2 * SOURCE_REACH_S
-    assert 4 <= work.counts["embedded"] <= 12  # its keyframes, their partners, and two that tell the machine
-    assert work.counts["aligned"] <= 2 * 2 * 3  # training videos, with and without the filter, in each view
-    assert_equal(result, scan(again, cache=False))
-
-
-@pytest.mark.slow
-def test_without_its_frames_only_the_seconds_that_a_sample_matches_are_decoded(again, work):
-    for file in again.glob("cache/*.sqlite"):
-        with closing(sqlite3.connect(file)) as database, database:
-            database.execute("DELETE FROM entries WHERE age > ? AND length(value) > 50000", [cache_module.FRAMES_AGE_S])
     write(again / "samples/late.mp4", seconds("one", 9.5, 11.5))
     result = scan(again)
     assert 9.5 in work.decoded["one.mp4"]
     assert in_full(work) == set()
+    assert 4 <= work.counts["embedded"] <= 12  # its keyframes, their partners, and two that tell the machine
+    assert work.counts["aligned"] <= 2 * 2 * 3  # training videos, with and without the filter, in each view
     assert_equal(result, scan(again, cache=False))
 
 
@@ -229,15 +221,14 @@ def test_a_file_of_many_videos_is_hashed_once(tmp_path, monkeypatch):
     assert len(hashed) == 1
 
 
-def test_images_are_neither_decoded_nor_embedded_again(tmp_path, work):
+def test_images_are_not_embedded_again(tmp_path, work):
     for name, frame in {"clips/a": 0, "clips/b": 60, "clips/c": 100, "samples/x": 60, "samples/y": 200}.items():
         (tmp_path / name).parent.mkdir(exist_ok=True)
-        Image.fromarray(film("one")[frame]).resize((320, 240)).save(tmp_path / f"{name}.png")  # small ones are not cached
+        Image.fromarray(film("one")[frame]).resize((320, 240)).save(tmp_path / f"{name}.png")
     result = scan(tmp_path)
-    work.decoded.clear()
     work.counts.clear()
     assert_equal(scan(tmp_path), result)
-    assert (dict(work.decoded), work.counts) == ({}, {})
+    assert work.counts == {}
 
 
 def test_the_command_shares_the_cache_and_sees_a_file_that_kept_its_size_and_date(first, again, weights, run):

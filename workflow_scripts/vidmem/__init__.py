@@ -65,7 +65,9 @@ turn_off_telemetry()
 
 def _require(call: str) -> None:
     from ._base.machine.installed import require
+    from ._compat.old_caches import remove_old_frames
 
+    remove_old_frames()
     require(f"vidmem.{call}")
 
 

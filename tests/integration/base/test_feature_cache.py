@@ -1,11 +1,13 @@
 """Whatever happens to the feature cache, a lookup gives the right value or none."""
 
+import contextvars
 import errno
 import multiprocessing
 import os
 import resource
 import signal
 import stat
+import tempfile
 import time
 
 import numpy as np
@@ -72,7 +74,7 @@ def test_without_a_cache_nothing_is_hashed_or_kept():
 def test_damaged_files_are_computed_again(folder, seed):
     stream = np.random.default_rng(seed)
     fill(range(100))
-    for file in folder.glob("*.sqlite"):
+    for file in sorted(folder.glob("*.sqlite")):  # else the file system decides where the damage falls
         content = np.fromfile(file, np.uint8)
         content[stream.integers([100, 4096, len(content)][seed % 3], size=30)] = stream.integers(256, size=30)
         content[: len(content) // (1 + seed // 9)].tofile(file)
@@ -81,13 +83,53 @@ def test_damaged_files_are_computed_again(folder, seed):
     assert fill(range(100)) == []
 
 
-def test_the_limit_holds_and_frames_go_first(tmp_path):
+def test_the_limit_holds_and_raw_values_go_first(tmp_path):
     with using(Cache(tmp_path, 0.004)):
         fill(range(100), 10_000)
         for first in range(100, 1100, 50):
-            fill(range(first, first + 50), 10_000, are_frames=True)
+            fill(range(first, first + 50), 10_000, raw=True)
         assert 2e6 < sum(file.stat().st_size for file in tmp_path.iterdir()) <= 4e6
         assert fill(range(100), 10_000) == []
+
+
+def test_pixels_last_for_a_block_and_have_no_file_with_a_name(tmp_path, monkeypatch):
+    monkeypatch.setattr(tempfile, "tempdir", str(tmp_path))
+    for _ in range(2):
+        with using(Cache(tmp_path / "cache")):
+            assert (fill([1, 2], are_frames=True), fill([1, 2], are_frames=True)) == ([1, 2], [])
+            assert [*tmp_path.iterdir()] == []
+
+
+@pytest.mark.parametrize("raw", [False, True])
+def test_at_the_limit_new_pixels_overwrite_the_oldest(tmp_path, raw):
+    with using(Cache(tmp_path, 0.0001)):
+        for number in range(100):
+            fill([number], 3000 + 97 * number % 2000, are_frames=True, raw=raw)
+        found = load_all([Entry(number, are_frames=True) for number in range(100)])
+    kept = [number for number, value in enumerate(found) if value is not None]
+    assert 15 < len(kept) < 34
+    assert set(range(85, 100)) <= set(kept)
+    assert all(np.array_equal(found[number], value_of(number, 3000 + 97 * number % 2000)) for number in kept)
+
+
+def test_a_full_temporary_folder_only_costs_time(folder, monkeypatch, caplog):
+    monkeypatch.setattr(cache, "_SAID", {})
+    limits = resource.getrlimit(resource.RLIMIT_FSIZE)
+    resource.setrlimit(resource.RLIMIT_FSIZE, (2_000_000, limits[1]))
+    try:
+        assert fill([1, 2, 3], 1_500_000, are_frames=True) == fill([1, 2, 3], 1_500_000, are_frames=True) == [1, 2, 3]
+    finally:
+        resource.setrlimit(resource.RLIMIT_FSIZE, limits)
+    assert (["TMPDIR" in message for message in caplog.messages], cache.claim_room(1, 1)) == ([True], False)
+
+
+def test_the_jobs_of_a_run_share_pixels_in_its_folder(tmp_path):
+    def job(run):
+        cache.activate(Cache(tmp_path / "cache"), tmp_path / run)
+        return fill([1], are_frames=True)
+
+    assert [contextvars.Context().run(job, run) for run in ("one", "one", "other")] == [[1], [], [1]]
+    assert sorted(path.relative_to(tmp_path).as_posix() for path in tmp_path.glob("*/*")) == ["one/decoded", "other/decoded"]
 
 
 def test_what_was_used_least_recently_goes_first(tmp_path, monkeypatch):
@@ -127,7 +169,7 @@ def test_writers_that_race_and_are_killed_harm_nobody(tmp_path):
 def test_a_lock_that_is_not_released_costs_one_wait(folder, monkeypatch, caplog):
     monkeypatch.setattr(cache, "MAX_WAIT_S", 0.05)
     fill([1])
-    with FileLock(folder / f"{Entry(1).key[0] % cache.N_FILES:02d}.lock"):
+    with FileLock(folder / f"entries-{Entry(1).key[0] % cache.N_FILES:02d}.lock"):
         assert fill([1]) == [1]
         monkeypatch.setattr(cache, "locked", None)
         assert fill([1]) == [1]
@@ -172,9 +214,9 @@ def test_a_disk_that_is_nearly_full_is_still_read_and_is_named_once(folder, monk
 
 
 @pytest.mark.parametrize("trial", [OSError(errno.EDQUOT, "Disk quota exceeded"), None])
-def test_a_used_quota_is_named_once_and_the_frames_make_room(folder, monkeypatch, caplog, trial):
+def test_a_used_quota_is_named_once_and_raw_values_make_room(folder, monkeypatch, caplog, trial):
     fill(range(50))
-    fill(range(50, 150), 50_000, are_frames=True)
+    fill(range(50, 150), 50_000, raw=True)
     monkeypatch.setattr(cache, "refusal_to_grow", lambda *_: trial)
     limits = resource.getrlimit(resource.RLIMIT_FSIZE)
     resource.setrlimit(resource.RLIMIT_FSIZE, (2_000_000, limits[1]))  # SQLite reports this as it does a quota

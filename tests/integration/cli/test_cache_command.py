@@ -47,23 +47,24 @@ def test_it_shows_places_and_sizes_and_makes_nothing(vidmem, tmp_path):
 def test_it_clears_only_its_own_files(vidmem, tmp_path, monkeypatch, word):
     monkeypatch.setenv("VIDMEM_CACHE", str(folder := tmp_path / "vidmem"))
     fill()
-    (folder / "03.sqlite").unlink()
-    for name in ("03.sqlite", "notes.sqlite"):
+    (folder / "entries-03.sqlite").unlink()
+    for name in ("03.sqlite", "entries-03.sqlite", "notes.sqlite"):
         with closing(sqlite3.connect(folder / name)) as database:
             database.execute("CREATE TABLE entries (note TEXT)")
     (folder / "sscd").write_bytes(b"weights")
     found = json.loads(vidmem("cache", word, "--json")[1])["features"]
     assert (found["bytes"], found["cleared_bytes"] > 0) == (0, True)
-    assert {file.name for file in folder.iterdir() if file.suffix != ".lock"} == {"03.sqlite", "notes.sqlite", "sscd"}
+    left = {file.name for file in folder.iterdir() if file.suffix != ".lock"}
+    assert left == {"03.sqlite", "entries-03.sqlite", "notes.sqlite", "sscd"}
 
 
 def test_a_file_that_a_run_is_writing_stays(vidmem, tmp_path, monkeypatch):
     fill()
     monkeypatch.setattr(cache_command, "WAIT_S", 0.05)
-    with FileLock(tmp_path / "features/05.lock"):
+    with FileLock(tmp_path / "features/entries-05.lock"):
         status, said = vidmem("cache", "clear")
     assert (status, "another process holds its lock" in said) == (2, True)
-    assert [file.name for file in (tmp_path / "features").glob("*.sqlite")] == ["05.sqlite"]
+    assert [file.name for file in (tmp_path / "features").glob("*.sqlite")] == ["entries-05.sqlite"]
 
 
 def test_a_run_goes_on_while_the_cache_is_cleared(vidmem, caplog):

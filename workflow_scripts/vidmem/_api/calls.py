@@ -79,7 +79,7 @@ def compare(
         fps: rate in Hz of frames that are no video file. Without it, 24 or more frames have 24 Hz, and fewer have 8 Hz.
         descriptors: a preset of SSCD, as the key descriptors.preset names it; None for that of an audit.
         progress: whether progress bars are shown.
-        cache: folder of the feature cache, which keeps descriptors and small frames of both; False to keep nothing.
+        cache: folder of the feature cache, which keeps descriptors and flow of both; False to keep nothing.
             By default VIDMEM_CACHE, or vidmem/features in the user's cache folder.
         weights: a file with SSCD's weights in place of a download, such as Meta's sscd_disc_mixup.torchscript.pt.
         levels: black and white of arrays, such as ``(-1, 1)``, or ``{"mean": 0.13, "std": 0.31}`` if they are standardized.
@@ -158,22 +158,50 @@ def scan(
     on_gpu = has_gpu(device)
     metrics = _metric_settings({"content": content_metric, "motion": motion_metric})
     keys = with_chosen_first_pass(metrics, first_pass)
-    owner = tempfile.TemporaryDirectory(prefix="vidmem-", ignore_cleanup_errors=True)  # Windows keeps mapped files
     descriptors = descriptors or ("sscd-288-gpu" if on_gpu else None)
     given = {"training": training, "generated": generated} | ({} if held_out is None else {"held-out": held_out})
+    with _kept_after_success() as owner:
+        sides = _sides(given, reading, Path(owner.name))
+        if first_frames is not None:
+            sides["generated"]["first_frames"] = os.path.abspath(checked_folder(first_frames))
+        audit = _audit(Path(owner.name), sides, fps, descriptors, content_threshold, motion_threshold, further=keys)
+        _settle(audit, labels, sources, sample_names, progress)
+        with _prepared(audit, progress, cache, weights, on_gpu) as (training, generated, settings, folder):
+            steps.audit(training, generated, settings, folder)
+            save_table(folder.root / "detection/tables/not_done.parquet", not_done_for_files(audit.config["models"]))
+            save_verdict(folder.results(), folder.root / "verdict.json", folder.root / "statement.md")
+            save_csv(folder.root / "tables/matches.csv", matches_table(folder.results()))
+        return replace(load_results(audit.root), owner=owner)
+
+
+@contextmanager
+def _kept_after_success() -> Iterator[tempfile.TemporaryDirectory[str]]:
+    """A temporary folder for a result to own. An error deletes it at once, because a notebook holds on to the traceback."""
+    owner = tempfile.TemporaryDirectory(prefix="vidmem-", ignore_cleanup_errors=True)  # Windows keeps mapped files
+    try:
+        yield owner
+    except BaseException:
+        owner.cleanup()
+        raise
+
+
+def _sides(given: Mapping[str, Any], reading: dict[str, Any], folder: Path) -> dict[str, dict[str, Any]]:
+    """The keys of the source of each argument of `scan`. Items in memory are stored in `folder`."""
     sides = {}
     for name, value in given.items():
         stated = keys_of_side(reading, name)
         keys_of = many_items if name == "generated" else real_items
         if "axes" in stated and is_array(value):
             keys_of = whole_array
-        sides[name] = keys_of(value, Path(owner.name, name)) | stated
+        sides[name] = keys_of(value, folder / name) | stated
         is_apart = sides[name].get("include") == APART["include"]  # items in memory are stored with a further axis
         if is_apart and sides[name].pop("axes", None):
             print(f"axes= does not apply to {name}, whose items were given one by one. Give one array.", file=sys.stderr)
-    if first_frames is not None:
-        sides["generated"]["first_frames"] = os.path.abspath(checked_folder(first_frames))
-    audit = _audit(Path(owner.name), sides, fps, descriptors, content_threshold, motion_threshold, further=keys)
+    return sides
+
+
+def _settle(audit: Audit, labels: Path | str | None, sources: str, sample_names: str, progress: bool) -> None:
+    """Complete the configuration of `scan` with these arguments and with what the folders show, and print the notices."""
     if unmet := why_not_whole(audit.config):
         print(f"The {unmet}.", file=sys.stderr)
     audit.config["labels"] |= labels_setting(labels)
@@ -184,12 +212,6 @@ def scan(
     recognized = source_lines(audit.config, "training")
     for line in (*notices, *([*inventory(audit.config), *recognized] if progress else ())):
         print(line, file=sys.stderr)
-    with _prepared(audit, progress, cache, weights, on_gpu) as (training, generated, settings, folder):
-        steps.audit(training, generated, settings, folder)
-        save_table(folder.root / "detection/tables/not_done.parquet", not_done_for_files(audit.config["models"]))
-        save_verdict(folder.results(), folder.root / "verdict.json", folder.root / "statement.md")
-        save_csv(folder.root / "tables/matches.csv", matches_table(folder.results()))
-    return replace(load_results(audit.root), owner=owner)
 
 
 def _metric_settings(chosen: Mapping[str, str | None]) -> dict[str, Any]:

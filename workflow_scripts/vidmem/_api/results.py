@@ -23,6 +23,7 @@ from .._audit.report.phrases import match_sentence
 from .._audit.report.verdict_file import read_verdict
 from .._audit.verify.grades import SCENE
 from .._base.store import CheckedArray, load_csv, load_tables
+from .._compat.old_caches import remove_old_frames
 from .._datasets.recording import Recording
 from .._metrics.registry import KINDS
 from .._records.match import Match
@@ -203,6 +204,7 @@ def load_results(path: Path | str) -> Result:
     Raises:
         VidmemError: it has no verdict, or only one that a later run has contradicted.
     """
+    remove_old_frames()
     file = Path(path).resolve()
     if not file.is_file() and file.name != "verdict.json":
         file /= "verdict.json"

@@ -4,16 +4,20 @@ An entry's key holds everything that determines its value: the content of the fi
 Entries lie in 16 SQLite files. Each is opened only under a lock file and closed at once, which is safe on NFS, too.
 A value carries its key and a checksum. So whatever happens to the files, a lookup gives the right value or none.
 
+An entry with pixels never goes there, because the cache outlives the user's files. It goes to a second, private cache.
+The jobs of a run share one in the run's folder, and a single process has one in a file without a name.
+
 Special cases:
-    * The cache keeps descriptors, flow, keypoints, grey thumbnails and frames of each file, and the alignment and verification
-      of each pair. It keeps no regions and no indexes. A first pass keeps neither frames nor thumbnails of the videos that it
-      only scans.
+    * The feature cache keeps descriptors and flow of each file, and the alignment and verification of each pair. It keeps no
+      regions and no indexes.
+    * Frames, grey thumbnails, keypoints and previews stay with the run or the call. A first pass keeps neither frames nor
+      thumbnails of the videos that it only scans.
     * Frames are not compressed, so a minute of 16:9 video takes 170 MB. Once there is no room for frames, a video's flow is
       computed while it is read, which delays the answer on content.
     * A folder or `false` in the configuration or in a call overrides `VIDMEM_CACHE`. A folder that you name must be writable,
       or the run stops before its first job.
-    * A disk quota shows only when a write fails. The cache then stops saving, and deletes its frames to make room for results.
-      The run warns once.
+    * A disk quota shows only when a write fails. The cache then stops saving, and deletes its largest kinds of entries, such as
+      frames, to make room for results. The run warns once.
     * If a file of the cache stays locked or cannot be written, the job goes on without it, and the run says so when it ends.
 """
 
@@ -27,6 +31,8 @@ import math
 import os
 import shutil
 import sqlite3
+import tempfile
+import threading
 import time
 import zlib
 from collections import defaultdict
@@ -35,12 +41,14 @@ from contextlib import closing, contextmanager, suppress
 from contextvars import ContextVar
 from functools import cache, lru_cache
 from pathlib import Path
-from typing import Any
+from typing import IO, Any
 
 import numpy as np
 
+from .._compat.old_caches import remove_old_frames
 from ..errors import ClipError, VidmemError
 from .cache_files import (
+    DECODED,
     DEFAULT_LIMIT_GB,
     N_FILES,
     NOTICE,
@@ -59,7 +67,7 @@ from .machine.library_versions import library_versions
 from .store import NO_ROOM
 
 ROOM_FOR_FRAMES = 0.4
-"""Share of the cache that the frames of one set of videos may fill. A training set and its samples then both fit."""
+"""Share of the limit that the frames of one set of videos may fill. A training set and its samples then both fit."""
 MAX_WAIT_S = 5.0
 """Longest wait for a lock. Its holder may be a suspended job."""
 PAUSE_S = 120.0
@@ -69,7 +77,7 @@ MIN_FREE_BYTES = 10**9
 PROBE_BYTES = 2**20
 """Bytes that are written on trial, to learn why SQLite could not write."""
 FRAMES_AGE_S = 30 * 86400
-"""Pixels count as so much older than they are, and raw ones as twice as much. They are large, and need no network."""
+"""Pixels count as so much older than they are, and so do raw values; both add up. They are large, and need no network."""
 SETTLED_S = 2.0
 """Age from which a file's ctime shows its next change. Some file systems count in steps of two seconds."""
 PIECES_TOGETHER = 32
@@ -83,6 +91,7 @@ NO_DAMAGE = ("SQLITE_FULL", "SQLITE_IOERR", "SQLITE_CANTOPEN", "SQLITE_READONLY"
 """Errors of SQLite that a new file would not cure."""
 FAILED_WRITES = ("SQLITE_IOERR_WRITE", "SQLITE_IOERR_FSYNC")
 """Errors of SQLite for data that the system refused."""
+MOVE_CACHE = "make room, or name a folder elsewhere with VIDMEM_CACHE; `vidmem cache` shows its size"
 _SAID: dict[tuple[Path, str], object] = {}
 """Folders and subjects of which this process has warned. Each Python call has a Cache of its own."""
 
@@ -92,10 +101,12 @@ class Cache:
 
     Args:
         limit_gb: size from which the entries that were used least recently are evicted, in units of 10^9 bytes.
+        hint: what the user can do if its disk is full.
     """
 
-    def __init__(self, folder: Path, limit_gb: float = DEFAULT_LIMIT_GB) -> None:
-        self.folder, self._file_bytes = folder, int(limit_gb * 1e9 / N_FILES)
+    def __init__(self, folder: Path, limit_gb: float = DEFAULT_LIMIT_GB, hint: str = MOVE_CACHE) -> None:
+        self._hint = hint
+        self.folder, self.limit_gb, self._file_bytes = folder, limit_gb, int(limit_gb * 1e9 / N_FILES)
         self._paused_until: dict[int, float] = {}
         self._full_until = -math.inf
         self.claims: list[int] = []  # see claim_room
@@ -120,10 +131,7 @@ class Cache:
         """Store values by their keys, and evict others to stay within the limit. They count as `age_s` seconds old."""
 
         def write(database: sqlite3.Connection, keys: list[bytes]) -> None:
-            if self.is_full:
-                return
-            if (free := shutil.disk_usage(self.folder).free) < MIN_FREE_BYTES:
-                self._stop_saving(f"its disk is nearly full, with {free / 1e9:.1f} GB free")
+            if not self.has_disk_room():
                 return
             rows = [(key, int(time.time()), age_s, values[key]) for key in keys]
             database.executemany("REPLACE INTO entries VALUES (?, ?, ?, ?)", rows)
@@ -140,6 +148,18 @@ class Cache:
     def is_full(self) -> bool:
         """Whether its disk or the user's quota was found full a short while ago. It is then only read."""
         return time.monotonic() < self._full_until
+
+    def has_disk_room(self, size: int = 0) -> bool:
+        """Whether so many more bytes leave its disk the room for results. It stops saving if the disk is nearly full."""
+        if self.is_full:
+            return False
+        try:
+            free = shutil.disk_usage(self.folder if self.folder.is_dir() else self.folder.parent).free
+        except OSError:
+            return False
+        if free < MIN_FREE_BYTES:
+            self._stop_saving(f"its disk is nearly full, with {free / 1e9:.1f} GB free")
+        return free - size >= MIN_FREE_BYTES
 
     def _in_each_file(self, keys: Iterable[bytes], work: Callable[[sqlite3.Connection, list[bytes]], None]) -> None:
         by_file = defaultdict[int, list[bytes]](list)
@@ -171,8 +191,7 @@ class Cache:
 
     def _stop_saving(self, reason: str) -> None:
         self._full_until = time.monotonic() + PAUSE_S
-        hint = "make room, or name a folder elsewhere with VIDMEM_CACHE; `vidmem cache` shows its size"
-        self._say_once("full", f"has stopped saving: {reason}. Results stay the same, but take longer. Hint: {hint}")
+        self._say_once("full", f"has stopped saving: {reason}. Results stay the same, but take longer. Hint: {self._hint}")
 
     def _drop_frames(self) -> None:
         """Give back room, because results may count against the same quota. Frames are large, and quick to decode again."""
@@ -191,6 +210,56 @@ class Cache:
         mine = object()
         if _SAID.setdefault((self.folder, subject), mine) is mine:  # one step, because threads meet a fault at once
             logging.getLogger("vidmem").warning("%s %s %s", NOTICE, self.folder, words)
+
+
+class UnnamedCache(Cache):
+    """The cache of one process, in a temporary file without a name. The system frees it however the process ends.
+
+    At the limit, new values overwrite the oldest. Those then lack their key or their checksum, and so count as missing.
+    """
+
+    def __init__(self, limit_gb: float) -> None:
+        super().__init__(Path(tempfile.gettempdir()), limit_gb, "make room, or name another folder with TMPDIR")
+        self._file: IO[bytes] | None = None
+        self._places: dict[bytes, tuple[int, int]] = {}
+        self._end = 0
+        self._lock = threading.RLock()
+
+    def load(self, keys: Sequence[bytes]) -> dict[bytes, bytes]:
+        """See Cache."""
+        found = {}
+        with self._lock, suppress(OSError):
+            for key in keys:
+                if self._file and key in self._places:
+                    start, size = self._places[key]
+                    self._file.seek(start)
+                    found[key] = self._file.read(size)
+        return found
+
+    def save(self, values: Mapping[bytes, bytes], age_s: int) -> None:
+        """See Cache."""
+        with self._lock:
+            try:
+                if self.has_disk_room():
+                    self._write(values)
+            except OSError as error:
+                self._stop_saving(error.strerror or str(error))
+                self.close()  # the results of a call lie on the same disk
+
+    def _write(self, values: Mapping[bytes, bytes]) -> None:
+        self._file = self._file or tempfile.TemporaryFile(buffering=0)
+        for key, value in values.items():
+            if self._end + len(value) > self.limit_gb * 1e9:
+                self._end = 0
+            self._places[key] = self._file.seek(self._end), len(value)
+            self._end += self._file.write(value)
+
+    def close(self) -> None:
+        """Free all entries."""
+        with self._lock, suppress(OSError):
+            file, self._file, self._places, self._end = self._file, None, {}, 0
+            if file:
+                file.close()
 
 
 def has_warned() -> bool:
@@ -227,6 +296,7 @@ def _transact(path: Path, work: Callable[[sqlite3.Connection, list[bytes]], None
 
 
 _ACTIVE: ContextVar[Cache | None] = ContextVar("cache", default=None)
+_PRIVATE: ContextVar[Cache | None] = ContextVar("cache of pixels", default=None)
 
 
 def chosen_cache(folder: Path | str | bool | None = None) -> Cache | None:
@@ -238,12 +308,13 @@ def chosen_cache(folder: Path | str | bool | None = None) -> Cache | None:
     named = os.environ.get("VIDMEM_CACHE") if folder is None or folder is True else folder
     if not isinstance(named, str | os.PathLike | bool | None):
         raise VidmemError("a folder, or False", named, "the argument cache")
+    path = Path(named).expanduser().absolute() if named and not is_off(named) else None
+    remove_old_frames(path)
     if is_off(named):
         return None
     limit_gb = stated_limit_gb()
-    if not named:
+    if path is None:
         return Cache(default_folder(), limit_gb)
-    path = Path(named).expanduser().absolute()
     with suppress(OSError):
         make_folder(path)
     if not path.is_dir() or not os.access(path, os.W_OK | os.X_OK):
@@ -251,29 +322,43 @@ def chosen_cache(folder: Path | str | bool | None = None) -> Cache | None:
     return Cache(path, limit_gb)
 
 
-def activate(active: Cache | None) -> None:
-    """Use a cache, or none, for the rest of this process."""
+def activate(active: Cache | None, run: Path | None) -> None:
+    """Use a cache, or none, for the rest of a job. Pixels are kept in the folder of its run, if it has one."""
     _ACTIVE.set(active)
+    _PRIVATE.set(Cache(run.absolute() / DECODED, active.limit_gb, "make room") if active and run else None)
 
 
 @contextmanager
 def using(active: Cache | None) -> Iterator[None]:
-    """Use a cache, or none, inside a block. Outside such a block and outside a job, the library keeps nothing."""
-    token = _ACTIVE.set(active)
+    """Use a cache, or none, inside a block. Pixels are kept until the block ends.
+
+    Outside such a block and outside a job, the library keeps nothing.
+    """
+    private = UnnamedCache(active.limit_gb) if active else None
+    token, private_token = _ACTIVE.set(active), _PRIVATE.set(private)
     try:
         yield
     finally:
         _ACTIVE.reset(token)
+        _PRIVATE.reset(private_token)
+        if private:
+            private.close()
 
 
 def claim_room(size: int, jobs: int) -> bool:
-    """Whether the active cache has room for so many more bytes of frames, from one of some jobs that read a set."""
-    if (active := _ACTIVE.get()) is None or active.is_full:
+    """Whether there is room for so many more bytes of frames, from one of some jobs that read a set."""
+    if (private := _PRIVATE.get()) is None or not private.has_disk_room(size):
         return False
-    if sum(active.claims) + size > ROOM_FOR_FRAMES * N_FILES * active._file_bytes / jobs:
+    if sum(private.claims) + size > ROOM_FOR_FRAMES * private.limit_gb * 1e9 / jobs:
         return False
-    active.claims.append(size)
+    private.claims.append(size)
     return True
+
+
+def forget_claims() -> None:
+    """Let the frames of further videos displace those that are kept."""
+    if private := _PRIVATE.get():
+        private.claims.clear()
 
 
 _faults = 0
@@ -293,17 +378,19 @@ class Entry:
         parts: all that determines the value: texts, numbers, arrays, sequences of them, and functions that give the hash
             of a file. Nothing is kept if such a function fails, or gives another hash when the value is saved.
             Entries with the same first part share a file, and are loaded together at the price of one.
-        are_frames: whether the value is mostly pixels.
-        raw: whether they are stored uncompressed. Compressing the frames of a video costs more than decoding them again.
+        are_frames: whether the value shows anything of an image. It then stays with the run or the call. Any other value
+            outlives the user's files, so it must hold no name, path or caption either.
+        raw: whether the value is stored uncompressed. Compressing frames costs more than decoding them again.
     """
 
     def __init__(self, *parts: Any, are_frames: bool = False, raw: bool = False) -> None:
         self._parts, self.age_s, self.raw, self._faults = parts, FRAMES_AGE_S * (are_frames + raw), raw, _faults
+        self.cache = (_PRIVATE if are_frames else _ACTIVE).get()
         self.key = self.current_key()
 
     def current_key(self) -> bytes | None:
         """Its key with the files as they are now; None if there is no cache, or a file cannot or could not be read."""
-        if _ACTIVE.get() is not None and self._faults == _faults:
+        if self.cache is not None and self._faults == _faults:
             with suppress(OSError, ClipError, VidmemError):
                 first, rest = (json.dumps(part, default=_as_text).encode() for part in (self._parts[0], self._parts[1:]))
                 return hashlib.sha256(first).digest()[:1] + hashlib.sha256(library_hash() + first + rest).digest()[:23]
@@ -316,11 +403,11 @@ class Entry:
 
     def is_complete(self) -> bool:
         """Whether its pieces count. A process remembers that they do, because it asks before every frame."""
-        if (active := _ACTIVE.get()) is None or self.key is None:
+        if self.cache is None or self.key is None:
             return False
-        if self.key not in active.complete and self.load():
-            active.complete.add(self.key)
-        return self.key in active.complete
+        if self.key not in self.cache.complete and self.load():
+            self.cache.complete.add(self.key)
+        return self.key in self.cache.complete
 
     def load(self) -> Any:
         """Its value; None if it has none."""
@@ -336,16 +423,16 @@ class Entry:
 
 
 def load_all(entries: Sequence[Entry]) -> list[Any]:
-    """The value of each entry; None where it has none."""
-    active = _ACTIVE.get()
+    """The value of each of some entries of one kind; None where it has none."""
+    active = entries[0].cache if entries else None
     found = active.load([entry.key for entry in entries if entry.key]) if active else {}
     return [_unpacked(entry.key, found[entry.key]) if entry.key and entry.key in found else None for entry in entries]
 
 
 def save_all(values: Sequence[tuple[Entry, Any]]) -> None:
-    """Keep values in their entries."""
+    """Keep values in their entries, which are of one kind."""
     valid = {entry.key: value for entry, value in values if entry.key and entry.key == entry.current_key()}
-    if valid and (active := _ACTIVE.get()):
+    if valid and (active := values[0][0].cache):
         first = values[0][0]
         active.save({key: _packed(key, value, first.raw) for key, value in valid.items()}, first.age_s)
 

@@ -16,6 +16,7 @@ from __future__ import annotations
 import errno
 import math
 import os
+import shutil
 import stat
 import tempfile
 import time
@@ -36,6 +37,8 @@ TABLE = "CREATE TABLE entries (key BLOB UNIQUE, used INTEGER, age INTEGER, value
 """The table of each file. SQLite keeps these words in its first page, which tells our files from others."""
 LARGEST_PAGE = 2**16
 """Bytes of a page of SQLite at most."""
+DECODED = "decoded"
+"""Folder in results/<run> with the frames that its jobs share."""
 NOTICE = "The feature cache"
 """How the warnings of the cache begin. A run finds them in the logs of its jobs by that."""
 
@@ -60,7 +63,7 @@ def stated_limit_gb() -> float:
 
 
 def make_folder(folder: Path) -> None:
-    """Make the folder of a cache. It holds frames of the user's videos, so it is private, unless it lies in a shared folder.
+    """Make the folder of a cache. It is private, unless it lies in a shared folder.
 
     There the umask decides. A folder is shared if it has the setgid bit, or if its group may write and it is not like /tmp.
     Many systems give each user a group of their own, so for the default folder only the setgid bit counts.
@@ -73,7 +76,7 @@ def make_folder(folder: Path) -> None:
 
 def database_of(folder: Path, number: int) -> Path:
     """One of the N_FILES files of entries."""
-    return folder / f"{number:02d}.sqlite"
+    return folder / f"entries-{number:02d}.sqlite"
 
 
 def with_journal(database: Path) -> tuple[Path, Path]:
@@ -149,6 +152,11 @@ def clear(folder: Path, wait_s: float) -> tuple[int, dict[Path, OSError]]:
         except OSError as error:
             kept[database] = error
     return freed, kept
+
+
+def remove_decoded(run: Path) -> None:
+    """Delete the frames in the folder of a run. A job that still needs them decodes them again."""
+    shutil.rmtree(run / DECODED, ignore_errors=True)
 
 
 def _own_databases(folder: Path) -> list[Path]:

@@ -45,7 +45,7 @@ def start_logging(path: Path | str | None, checkout: Path | str, parameters: Map
     """Write the library's log, warnings and the traceback of a failure to a file. Errors also go to the terminal.
 
     From then on, arrays and tables that the job writes state its recipe: a digest of its parameters.
-    The job also uses the feature cache.
+    The job also uses the feature cache, and keeps frames in the folder of its run, which is that above `logs`.
 
     Args:
         path: log file of the rule; None leaves the process as it is.
@@ -64,7 +64,7 @@ def start_logging(path: Path | str | None, checkout: Path | str, parameters: Map
         raise VidmemError(f"the library of the workflow, {expected}", library, "import vidmem", "unset PYTHONPATH")
     write_as(job_recipe(parameters, Path(path)))
     allow_open_files()
-    activate(chosen_cache())
+    activate(chosen_cache(), next((folder.parent for folder in Path(path).parents if folder.name == "logs"), None))
     Path(path).parent.mkdir(parents=True, exist_ok=True)
     handler = logging.FileHandler(path, mode="w", encoding="utf-8")
     handler.setFormatter(Lines("%(asctime)s %(levelname)s %(message)s"))

@@ -156,7 +156,7 @@ def _records(items: Sequence[Item], wanted: Wanted) -> list[ClipRecord]:
 
 
 def _kept_records(items: Sequence[Item], wanted: Wanted) -> list[ClipRecord]:
-    """Records of located items of one file. The cache keeps rows and images; the frames of windows lie among the results."""
+    """Records of located items of one file. Rows and images are cached; the frames of windows lie among the results."""
 
     def read() -> list[ClipRecord]:
         return [_record(footage, wanted) for footage in _read(items, wanted)]

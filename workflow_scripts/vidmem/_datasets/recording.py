@@ -210,7 +210,7 @@ class Recording:
         return kept[0] if (kept := entry.piece(int(self.offset) + number).load()) else None
 
     def first_pictures(self, count: int, has_room: Callable[[int], bool]) -> Iterator[tuple[int, np.ndarray, bool]]:
-        """The first `pictures` of a whole video. The cache keeps them for later steps, unless it is a small image.
+        """The first `pictures` of a whole video. They are kept for the later steps of the run, unless it is a small image.
 
         Args:
             has_room: whether they may, asked with the bytes of one picture.
@@ -228,7 +228,7 @@ class Recording:
             entry.save(True)
 
     def _frames_entry(self) -> Entry:
-        return Entry(self.source_key, "frames", raw=True)
+        return Entry(self.source_key, "frames", are_frames=True, raw=True)
 
     @property
     def is_kept(self) -> bool:

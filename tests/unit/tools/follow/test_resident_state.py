@@ -13,7 +13,6 @@ from vidmem._base.store import save_array, save_table
 from vidmem._config.audit import Audit
 from vidmem._datasets.clip_frames import Frames
 from vidmem._tools.follow import sample_shards, stopping
-from vidmem._tools.follow.memory_cache import MemoryCache
 from vidmem._workflow.followed_files import followed_files, note_followed
 from vidmem._workflow.setup.folder_audit import completed_config, with_source_keys
 
@@ -58,14 +57,6 @@ def test_shards_follow_new_renamed_and_deleted_samples(tmp_path, monkeypatch):
         frames = Frames.listed([folder / "shards-frames.json"])
         assert {name: np.unique(frames.of(folder.name, name)).item() for name in values} == values
         assert len(load_shards(folder / "shards-clips.json")["clips"]) == len(list(folder.glob("*.frames.npy"))) == n_shards
-
-
-def test_the_cache_in_memory_evicts_what_was_used_least_recently():
-    cache = MemoryCache(limit_gb=25e-9)
-    cache.save({b"a": bytes(10), b"b": bytes(10)}, 0)
-    cache.load([b"a"])
-    cache.save({b"c": bytes(10)}, 0)
-    assert list(cache.load([b"a", b"b", b"c"])) == [b"a", b"c"]
 
 
 def test_only_a_later_signal_interrupts_and_not_while_outputs_are_replaced(monkeypatch):

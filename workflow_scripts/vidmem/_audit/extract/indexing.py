@@ -270,7 +270,7 @@ def _keeping(recording: Recording, count: int, expected: int, beside: Companion)
         yield from recording.pictures(range(count))
         return
     pictures = recording.first_pictures(count, lambda size: beside.has_room(size * expected))
-    if recording.frames or not beside.keeps_pixels or not (entry := Entry(recording.source_key, "thumbnails")).key:
+    if recording.frames or not beside.keeps_pixels or not (entry := _thumbnails_entry(recording)).key:
         yield from pictures
         return
     for piece, frames in groupby(pictures, lambda frame: frame[0] // THUMBNAILS_AT_ONCE):
@@ -282,10 +282,14 @@ def _keeping(recording: Recording, count: int, expected: int, beside: Companion)
     entry.save(True)
 
 
+def _thumbnails_entry(recording: Recording) -> Entry:
+    return Entry(recording.source_key, "thumbnails", are_frames=True)
+
+
 def kept_thumbnails(recording: Recording, frames: range) -> list[Thumbnail] | None:
     """The thumbnails of some frames from the cache; None unless it has them all."""
     is_listed = recording.held is None and not recording.offset % 1
-    if not is_listed or not (entry := Entry(recording.source_key, "thumbnails")).is_complete():
+    if not is_listed or not (entry := _thumbnails_entry(recording)).is_complete():
         return None
     first, skipped = divmod(int(recording.offset) + frames.start, THUMBNAILS_AT_ONCE)
     chunks = load_all([entry.piece(first + more) for more in range(math.ceil((skipped + len(frames)) / THUMBNAILS_AT_ONCE))])

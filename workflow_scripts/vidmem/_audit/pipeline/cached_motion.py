@@ -20,6 +20,8 @@ from ..search.scan_plan import scan_plan
 from .records import Corpus, Queries, Settings
 from .search import full_motion
 
+ID_COLUMNS = ("query", "reference")
+
 
 class CachedMotionSearch:
     """The motion matches of clips that depend on a corpus of whole videos alone."""
@@ -50,7 +52,7 @@ class CachedMotionSearch:
         entry = Entry(lambda: self._corpus_hash, method, partial(_hash_of, flows, names), are_real, self._settings.search.top_k)
         is_cached = not scan_plan().is_large and scan_plan().partners is None  # the key alone would read all flows
         if is_cached and (stored := entry.load()):
-            return pd.DataFrame(stored)
+            return _with_ids(pd.DataFrame(stored), self._ids(names))
 
         sources = self._corpus.sources if are_real else None
         searches = sources.searches(names, self._references) if sources else [(names, self._references)]
@@ -58,8 +60,12 @@ class CachedMotionSearch:
         nearest = partial(nearest_motion, comparison=comparison, top=MATCHES_PER_EXCERPT, sources=sources, full=full)
         matches = stacked([nearest(metric, flows, group, references) for group, references in searches])
         if is_cached and len(matches) and not (full and full.unread):  # a lost file may be back next time
-            entry.save(matches.to_dict("list"))
+            entry.save(_without_ids(matches, self._ids(names)).to_dict("list"))
         return matches
+
+    def _ids(self, queries: list[str]) -> list[str]:
+        """The ids that matches may have. They tell the names of files, so the cache gets only their places in this list."""
+        return ["", *queries, *(name for number in range(len(self._references)) for name in self._references.names(number))]
 
     @cached_property
     def _corpus_hash(self) -> str:
@@ -68,6 +74,15 @@ class CachedMotionSearch:
         for number in range(len(self._references)):
             parts.append(_hash_of(self._references.shard(number), self._references.names(number)))
         return hash_text(*parts)
+
+
+def _without_ids(matches: pd.DataFrame, ids: list[str]) -> pd.DataFrame:
+    places = {name: place for place, name in enumerate(ids)}
+    return matches.assign(**{column: [places[name] for name in matches[column]] for column in ID_COLUMNS})
+
+
+def _with_ids(matches: pd.DataFrame, ids: list[str]) -> pd.DataFrame:
+    return matches.assign(**{column: [ids[place] for place in matches[column]] for column in ID_COLUMNS})
 
 
 def _hash_of(flows: ClipFeatures, names: Sequence[str]) -> str:

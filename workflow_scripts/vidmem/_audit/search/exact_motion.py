@@ -101,8 +101,8 @@ def _stored_fields(flows: np.ndarray, counts: np.ndarray, rule: MotionRule) -> l
         return [rule.fields(flows)]
     clips = [clip for clip in np.split(flows, np.cumsum(counts)[:-1]) if len(clip)]
     method = cache(partial(encoder_key, rule.encoder))
-    # Like frames, fields are large and quick to compute again, so they are evicted first.
-    entries = [Entry(array_hash(clip), "fields", method, are_frames=True, raw=True) for clip in clips]
+    # Fields are large and quick to compute again, so they are stored raw, and evicted first.
+    entries = [Entry(array_hash(clip), "fields", method, raw=True) for clip in clips]
     return get_all(entries, lambda new: [rule.fields(clips[index]) for index in new])
 
 

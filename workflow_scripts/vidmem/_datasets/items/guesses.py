@@ -1,7 +1,8 @@
 """Guesses from the pixels of files, made once: every job lists a folder again. Standard library only.
 
 Special cases:
-    * The guesses are kept in `guesses/` of vidmem's cache folder. You may delete it.
+    * The guesses have names and a few colours of your files. So commands keep them in `results/.guesses/`, which you may
+      delete, and Python calls keep them in memory.
 """
 
 from __future__ import annotations
@@ -23,7 +24,26 @@ from .item import is_event_file
 T = TypeVar("T")
 WORTH_S = 0.1
 """Guesses that took less time are made again by the next process."""
+FOLDER = "VIDMEM_GUESSES"
+"""Variable that tells the jobs of a run where the guesses are kept."""
 _KNOWN: dict[str, dict[str, Any]] = {}
+_UNSAVED: dict[Path, dict[str, Any]] = {}
+
+
+def share_guesses() -> None:
+    """Keep the guesses of this process, and of those that it starts, beside the runs of the working folder."""
+    os.environ[FOLDER] = os.path.abspath("results/.guesses")
+
+
+def save_guesses() -> None:
+    """Write the shared guesses that are new. They wait until results/ exists, because a refused start must not make it."""
+    for file, guesses in list(_UNSAVED.items()):
+        with suppress(OSError):
+            file.parent.mkdir(exist_ok=True)
+            written = file.with_suffix(f".{os.getpid()}")
+            written.write_text(json.dumps(storable(guesses)), encoding="utf-8")
+            written.replace(file)
+            _UNSAVED.pop(file, None)
 
 
 def spread(things: Sequence[T], most: int) -> list[T]:
@@ -37,24 +57,19 @@ def spread(things: Sequence[T], most: int) -> list[T]:
 
 
 class Guesses:
-    """Guesses of one kind about the files of a folder. They are kept in the user's cache, where that can be written.
+    """Guesses of one kind about the files of a folder. Other processes get them, too, after share_guesses.
 
     Use it as a context manager.
     """
 
     def __init__(self, kind: str, root: Path | str) -> None:
         self._name = f"{kind}-{hash_text(ascii(os.path.realpath(root)))[:16]}.json"
+        self._file = Path(os.environ[FOLDER], self._name) if FOLDER in os.environ else None
         self._spent = 0.0
         self._asked: dict[str, Any] = {}
 
     def __enter__(self) -> Guesses:
         return self
-
-    @property
-    def _file(self) -> Path:
-        from platformdirs import user_cache_dir
-
-        return Path(user_cache_dir("vidmem"), "guesses", self._name)
 
     def of(self, question: str, files: Iterable[Path | str], guess: Callable[[], Any]) -> Any:
         """What `guess` returns, as JSON holds it. It is not called again while the question and the files are the same.
@@ -73,7 +88,8 @@ class Guesses:
         if self._name not in _KNOWN:
             _KNOWN[self._name] = {}
             with suppress(OSError, ValueError, TypeError):
-                _KNOWN[self._name] |= json.loads(self._file.read_text(encoding="utf-8"), object_hook=restored)
+                if self._file:
+                    _KNOWN[self._name] |= json.loads(self._file.read_text(encoding="utf-8"), object_hook=restored)
         known = _KNOWN[self._name]
         if key not in known:
             began = time.monotonic()
@@ -83,9 +99,6 @@ class Guesses:
         return known[key]
 
     def __exit__(self, *error: object) -> None:
-        if self._spent > WORTH_S:
-            with suppress(OSError):
-                self._file.parent.mkdir(parents=True, exist_ok=True)
-                written = self._file.with_suffix(f".{os.getpid()}")
-                written.write_text(json.dumps(storable(self._asked)), encoding="utf-8")
-                written.replace(self._file)
+        if self._file and self._spent > WORTH_S:
+            _UNSAVED[self._file] = self._asked
+        save_guesses()

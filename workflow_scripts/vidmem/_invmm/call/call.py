@@ -29,6 +29,7 @@ from ..._base.store import save_json
 from ..._base.text import some
 from ..._compat.conversions import read_object
 from ..._compat.earlier_inversions import earlier_test_note
+from ..._compat.old_caches import remove_old_frames
 from ..._compat.parameters import checkpoint_recipe
 from ..._config.audit import RECIPES, inversion_keys, sscd_weights
 from ..._models.borrowing import borrowed
@@ -170,6 +171,7 @@ def invert(
     Raises:
         VidmemError: a wrong argument, no item that can be inverted, or a model that cannot be served. The message says why.
     """
+    remove_old_frames()
     adapters: Any = [adapter] if is_path(adapter) else adapter or ()
     options = Options(
         adapters=adapters, size=size, frames=frames, fps=fps, guidance=guidance, steps=steps, sampler=sampler,

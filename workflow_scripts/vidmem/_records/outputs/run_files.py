@@ -52,6 +52,7 @@ STATE = Layout(
         "logs/, benchmarks/": "The log of each job, and its time and memory.",
         "logs/<rule>/<job>.scans/": "How far the scans of an unfinished job have come.",
         "extracted/, lists/": "Caches for resuming and for long lists. They may be deleted between runs.",
+        "decoded/": "[Frames that the jobs share](cache.md#frames). The folder is deleted when the run has succeeded.",
         "collection/<model>-<digits>.parquet": "What dataset inference has measured for each clip. It may be deleted.",
         "follow/, followed.json": "Working files of `--follow`, and the list of its outputs, which the workflow makes again.",
         "data/protocol.json": "For the video paper's configurations: whether an earlier release began the run. Such a run "

@@ -27,7 +27,7 @@ import cv2
 from tqdm import tqdm
 
 from ..._audit.report.empty_audit import nothing_compared
-from ..._base.cache import chosen_cache, using
+from ..._base.cache import UnnamedCache, chosen_cache, forget_claims, using
 from ..._base.logs import BAR, allow_open_files
 from ..._base.machine.faults import MachineError, naming_machine_faults
 from ..._base.machine.file_locks import hold_locks
@@ -41,7 +41,6 @@ from ...errors import ClipError, VidmemError
 from .arrivals import Arrivals, Snapshot, may_become_sample
 from .configuration import Configuration, Samples
 from .growing_audit import GrowingAudit
-from .memory_cache import MemoryCache
 from .news import News
 from .outputs import Outputs
 from .stopping import Stop
@@ -66,7 +65,7 @@ class Follower:
     def __init__(self, given: Namespace, threads: int, stop: Stop) -> None:
         self._threads = threads
         self._stop = stop
-        self._cache = chosen_cache() or MemoryCache()
+        self._cache = chosen_cache() or UnnamedCache(0.2)  # each update would make all previews again
         self._configuration = Configuration(given)
         self.root = self._configuration.file.parent
         self.verdict: Verdict | None = None
@@ -174,7 +173,7 @@ class Follower:
             self._news.event(f"Reading the training data{again}.")
             self._audit = None  # its files are about to be deleted
             self._audit = GrowingAudit(config, self._outputs.working, self._weights.file, self._threads)
-        self._cache.claims.clear()  # the frames of new samples may displace those of old ones
+        forget_claims()  # the frames of new samples may displace those of old ones
         if samples != self._reported or not self._audit.samples:
             self._audit.update(samples)
         self.verdict = self._outputs.renew(config, self._audit.computed, with_figures)
