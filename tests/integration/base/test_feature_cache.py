@@ -18,6 +18,7 @@ from refusals import refused
 from vidmem._base import cache
 from vidmem._base.cache import Cache, Entry, chosen_cache, content_hash, get_all, load_all, using
 from vidmem._base.hashes import hash_file
+from vidmem._base.run_scratch import enter_run, temporary_folder
 
 
 def value_of(number, size=2000):
@@ -125,7 +126,10 @@ def test_a_full_temporary_folder_only_costs_time(folder, monkeypatch, caplog):
 
 def test_the_jobs_of_a_run_share_pixels_in_its_folder(tmp_path):
     def job(run):
-        cache.activate(Cache(tmp_path / "cache"), tmp_path / run)
+        (tmp_path / run).mkdir(exist_ok=True)
+        cache.activate(Cache(tmp_path / "cache"), enter_run(tmp_path / run / "logs/read_videos/0.log"))
+        with temporary_folder() as temporary:
+            assert temporary.startswith(str(tmp_path / run))
         return fill([1], are_frames=True)
 
     assert [contextvars.Context().run(job, run) for run in ("one", "one", "other")] == [[1], [], [1]]

@@ -48,7 +48,6 @@ import numpy as np
 from .._compat.old_caches import remove_old_frames
 from ..errors import ClipError, VidmemError
 from .cache_files import (
-    DECODED,
     DEFAULT_LIMIT_GB,
     N_FILES,
     NOTICE,
@@ -322,10 +321,10 @@ def chosen_cache(folder: Path | str | bool | None = None) -> Cache | None:
     return Cache(path, limit_gb)
 
 
-def activate(active: Cache | None, run: Path | None) -> None:
-    """Use a cache, or none, for the rest of a job. Pixels are kept in the folder of its run, if it has one."""
+def activate(active: Cache | None, scratch: Path | None) -> None:
+    """Use a cache, or none, for the rest of a job. Pixels are kept in the scratch folder of its run, if it has one."""
     _ACTIVE.set(active)
-    _PRIVATE.set(Cache(run.absolute() / DECODED, active.limit_gb, "make room") if active and run else None)
+    _PRIVATE.set(Cache(scratch, active.limit_gb, "make room") if active and scratch else None)
 
 
 @contextmanager

@@ -16,7 +16,6 @@ from __future__ import annotations
 import errno
 import math
 import os
-import shutil
 import stat
 import tempfile
 import time
@@ -37,8 +36,6 @@ TABLE = "CREATE TABLE entries (key BLOB UNIQUE, used INTEGER, age INTEGER, value
 """The table of each file. SQLite keeps these words in its first page, which tells our files from others."""
 LARGEST_PAGE = 2**16
 """Bytes of a page of SQLite at most."""
-DECODED = "decoded"
-"""Folder in results/<run> with the frames that its jobs share."""
 NOTICE = "The feature cache"
 """How the warnings of the cache begin. A run finds them in the logs of its jobs by that."""
 
@@ -152,11 +149,6 @@ def clear(folder: Path, wait_s: float) -> tuple[int, dict[Path, OSError]]:
         except OSError as error:
             kept[database] = error
     return freed, kept
-
-
-def remove_decoded(run: Path) -> None:
-    """Delete the frames in the folder of a run. A job that still needs them decodes them again."""
-    shutil.rmtree(run / DECODED, ignore_errors=True)
 
 
 def _own_databases(folder: Path) -> list[Path]:

@@ -17,6 +17,7 @@ from .cache import activate, chosen_cache
 from .cache_files import NOTICE
 from .code_location import library_of
 from .machine.faults import MachineError, as_machine_error
+from .run_scratch import enter_run
 from .store import write_as
 
 Item = TypeVar("Item")
@@ -45,7 +46,7 @@ def start_logging(path: Path | str | None, checkout: Path | str, parameters: Map
     """Write the library's log, warnings and the traceback of a failure to a file. Errors also go to the terminal.
 
     From then on, arrays and tables that the job writes state its recipe: a digest of its parameters.
-    The job also uses the feature cache, and keeps frames in the folder of its run, which is that above `logs`.
+    The job also uses the feature cache, and keeps frames in the folder of its run.
 
     Args:
         path: log file of the rule; None leaves the process as it is.
@@ -64,7 +65,7 @@ def start_logging(path: Path | str | None, checkout: Path | str, parameters: Map
         raise VidmemError(f"the library of the workflow, {expected}", library, "import vidmem", "unset PYTHONPATH")
     write_as(job_recipe(parameters, Path(path)))
     allow_open_files()
-    activate(chosen_cache(), next((folder.parent for folder in Path(path).parents if folder.name == "logs"), None))
+    activate(chosen_cache(), enter_run(Path(path)))
     Path(path).parent.mkdir(parents=True, exist_ok=True)
     handler = logging.FileHandler(path, mode="w", encoding="utf-8")
     handler.setFormatter(Lines("%(asctime)s %(levelname)s %(message)s"))

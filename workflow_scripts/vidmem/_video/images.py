@@ -10,7 +10,6 @@ Special cases:
 from __future__ import annotations
 
 import io
-import tempfile
 import warnings
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import closing, contextmanager
@@ -25,6 +24,7 @@ from pillow_heif import register_heif_opener
 from .._base.levels import option_text
 from .._base.machine.system import stand_in
 from .._base.reasons import Code, Reason
+from .._base.run_scratch import temporary_folder
 from .files import File
 from .further_images import FURTHER_IMAGES, has_further_images
 from .size_limits import MAX_FRAME_PIXELS, MAX_IMAGE_PIXELS, MAX_PIXELS_OF_FORMAT, check_size, strips
@@ -149,7 +149,7 @@ def _by_opencv(file: File, look: Look, deep: bool) -> tuple[np.ndarray, list[str
 
 def _decoded(file: File, flags: int) -> np.ndarray | None:
     """Only this form of imread writes into an array of NumPy. All others hold the image twice, and imdecode the file, too."""
-    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as folder:
+    with temporary_folder() as folder:
         path = Path(folder, "image")  # OpenCV does not take every name
         path.write_bytes(file) if isinstance(file, bytes) else stand_in(file, path)
         return cv2.imread(str(path), None, flags)

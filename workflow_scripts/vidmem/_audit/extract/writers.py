@@ -5,7 +5,6 @@ A stage that has the frames of a clip appends the clip to each writer, whether t
 
 from __future__ import annotations
 
-import tempfile
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import ExitStack
 from functools import partial
@@ -20,6 +19,7 @@ from ..._base.clip_table import clip_table
 from ..._base.hashes import hash_file
 from ..._base.logs import progress
 from ..._base.machine.threads import in_order
+from ..._base.run_scratch import temporary_folder
 from ..._base.store import ArrayWriter, save_table
 from ..._metrics.background import NUMBERS, pooled_fields
 from ..._video.borders import without_borders
@@ -216,7 +216,7 @@ def features_of(
     threads: int,
 ) -> tuple[pd.DataFrame, dict[str, ClipFeatures]]:  # fmt: skip
     """Clip table, and features by kind, of a few clips as write_clips takes them. Nothing of them is kept on disk."""
-    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as folder:
+    with temporary_folder() as folder:
         table, array, rows, fields, pooled, pairs = (
             Path(folder, name) for name in ("clips", "array", "rows", "fields", "pooled", "pairs")
         )

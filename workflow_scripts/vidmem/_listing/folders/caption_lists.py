@@ -12,7 +12,6 @@ from __future__ import annotations
 import json
 import os
 import re
-import tempfile
 import unicodedata
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -23,6 +22,7 @@ from pathlib import Path
 from ..._base.lists.caption_text import decode_text
 from ..._base.lists.list_columns import FURTHER_NAMES, find_columns
 from ..._base.machine.faults import suppress_file_faults
+from ..._base.run_scratch import temporary_folder
 from ..._video.files import File, check_file, open_content
 from ...errors import ClipError, VidmemError
 
@@ -90,7 +90,7 @@ def pairs_of_list(path: Path, content: File) -> Pairs:
             told = ((name, value) for name, value in stated.items() if isinstance(value, dict) or OF_CAPTIONS.search(path.stem))
             yield from ((name, text) for name, value in told for text in stated_caption(value))
             return
-    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as folder:
+    with temporary_folder() as folder:
         if isinstance(content, bytes):  # the readers of lists take files
             (file := Path(folder, f"list{path.suffix}")).write_bytes(content)
         else:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import tempfile
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
@@ -27,6 +26,7 @@ from ..._audit.verify.grades import TEMPLATE, template_words
 from ..._base.clip_table import clip_row
 from ..._base.levels import checked_levels
 from ..._base.logs import progress
+from ..._base.run_scratch import temporary_folder
 from ..._config.audit import Audit
 from ..._datasets.reading import wanted_of
 from ..._datasets.recording import Recording
@@ -68,7 +68,7 @@ def find_in_corpus(
         video = queries.footage([window])[window]
         return np.stack([video.fitted(frame) for _, frame, _ in video.pictures(range(video.frames))]), video.fps
 
-    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as folder:
+    with temporary_folder() as folder:
         found = extract((Video(*one) for one in progress(read, f"read {path.name}", unit="window")), settings)
         queries = as_queries(found, settings, Path(folder, FILE_SET), None if settings.whole else settings.size)
         for about in searched_sets(run, name):
