@@ -7,22 +7,18 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-import matplotlib
 import matplotlib.pyplot as plt
-import numpy as np
 import pandas as pd
 
-from ...._base.cache import Entry
 from ...._base.logs import LOGGER
 from ...._base.machine.faults import raise_if_machine_fault
 from ...._base.machine.system import relative
 from ...._base.statistics import IntervalRule
-from ...._base.store import writing
 from ...._metrics.registry import metric_labels, metric_names
 from ....errors import VidmemError
 from ...calibrate.thresholds import PAPER_THRESHOLD, thresholds_of
 from ...decide.results import Results
-from .figures import STYLE, empty_figure, plain_text, save_figure
+from .figures import empty_figure, plain_text, save_figure
 from .table_files import Exhibit, save_exhibit
 from .table_layouts import LAYOUTS, printed
 from .undrawn import NOT_DRAWN
@@ -83,22 +79,16 @@ class Run(Results):
             exhibit = replace(exhibit, note=f"{exhibit.note} {note}".strip())
         save_exhibit(self.made(f"tables/{name}.csv"), table, exhibit)
 
-    def draw(self, name: str, figure: Callable[[], plt.Figure], folder: str = "figures", made_of: tuple = ()) -> None:
+    def draw(self, name: str, figure: Callable[[], plt.Figure], folder: str = "figures") -> None:
         """Draw a figure, unless the job is not asked for it. One that fails leaves a picture that says why.
 
         The workflow finds such a picture by what it says of itself, ends the run with an error, and draws it again next time.
-
-        Args:
-            made_of: all that determines the figure, as parts of an Entry, if the cache is to keep its files.
         """
         if f"{folder}/{name}.png" not in self.outputs:
             return
         path = self.made(f"{folder}/{name}.png")
         try:
-            if made_of:
-                _save_cached(figure, Path(path), made_of)
-            else:
-                save_figure(figure(), path)
+            save_figure(figure(), path)
         except (MemoryError, VidmemError):  # the job is tried again with more; a file is lost, and the error says which
             raise
         except Exception as error:
@@ -106,15 +96,3 @@ class Run(Results):
             LOGGER.exception("%s could not be drawn", name)
             plt.close("all")
             save_figure(empty_figure(NOT_DRAWN, plain_text(f"{type(error).__name__}: {error}", 90, 4)), path, NOT_DRAWN)
-
-
-def _save_cached(figure: Callable[[], plt.Figure], path: Path, made_of: tuple) -> None:
-    paths = (path, path.with_suffix(".svg"))
-    entry = Entry(path.name, matplotlib.__version__, STYLE, *made_of, are_frames=True, raw=True)
-    if contents := entry.load():
-        for own, content in zip(paths, contents):
-            with writing(own) as file:
-                file.write(content.tobytes())
-    else:
-        save_figure(figure(), path)
-        entry.save([np.fromfile(own, np.uint8) for own in paths])

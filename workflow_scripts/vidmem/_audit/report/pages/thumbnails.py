@@ -1,4 +1,4 @@
-"""Small images of single frames, for the grid of checkpoints. The feature cache keeps them for the next page."""
+"""Small images of single frames, for the grid of checkpoints. `--follow` keeps them for its next page."""
 
 from __future__ import annotations
 
