@@ -36,7 +36,7 @@ def test_the_loader_takes_the_lists_of_a_split(weights, tmp_path, dtype):
     lists = {side: episodes["."] for side, episodes in split.answer["episodes"].items()}
     assert len(lists["held-out"]) == 1
     assert sorted(lists["training"] + lists["held-out"]) in ([0, 1, 2], [1, 2, 3])
-    lerobot(tmp_path, "load", tmp_path / "set", json.dumps(lists), "loaded.npz")
+    lerobot(tmp_path, "load", tmp_path / "data/dataset", json.dumps(lists), "loaded.npz")
     ours = {}
     for side in lists:
         path = tmp_path / f"data/{side}-episodes.json"

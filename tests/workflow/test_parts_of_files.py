@@ -1,6 +1,8 @@
 """Segments, episodes and the rows of Parquet files, from their split to the audit that it prints."""
 
+import json
 import shlex
+import shutil
 
 import numpy as np
 import pandas as pd
@@ -11,6 +13,7 @@ import vidmem
 from long_videos import seconds, write
 from robot_sets import robot_set
 from trainer_folders import encoded, fill, view
+from training_sets import contents
 from vidmem._listing.corpus import list_corpus
 from vidmem._workflow.setup.folder_audit import completed_config, write_audit
 from vidmem._workflow.setup.sides import settle
@@ -59,7 +62,18 @@ def test_the_episodes_of_one_file_are_split_into_lists(shots, tmp_path, monkeypa
     training, held_out = (split.answer["episodes"][side]["."] for side in ("training", "held-out"))
     assert sorted(training + held_out) in ([0, 1, 2], [1, 2, 3])
     assert f"--dataset.episodes=[{held_out[0]}]" in repr(split)
+    assert "--dataset.root=data/dataset" in repr(split)
+    shutil.rmtree("set")
     assert sides_in_audit(split, monkeypatch) == sides_of(split)
+
+
+def test_lists_of_episodes_refer_to_the_source_on_request_and_until_copies_are_asked_for(shots, tmp_path):
+    robot_set(tmp_path / "set", "v2.1", [{"top": shot} for shot in shots])
+    for copy, folder in ((False, "../set"), (None, "../set"), (True, "dataset"), (None, "dataset"), (False, "dataset")):
+        vidmem.split("set", "data", 0.34, copy=copy, **FAST)
+        assert json.loads((tmp_path / "data/training-episodes.json").read_text())["folder"] == folder
+        assert (tmp_path / "data/dataset").exists() == (folder == "dataset")
+    assert contents(tmp_path / "data/dataset") == contents(tmp_path / "set")
 
 
 @pytest.mark.parametrize("given", ["set", "set/metadata.csv"])

@@ -87,4 +87,4 @@ def test_an_incomplete_episode_and_a_file_of_none_are_on_no_side(tmp_path):
     assert len(split(source, tmp_path / "out").answer["unusable"]) == 3
     lists = [json.loads(path.read_text()) for path in (tmp_path / "out").glob("*-episodes.json")]
     assert sorted((own["episodes"]["."], own["other_items"]) for own in lists) == [([0], []), ([2], [])]
-    assert not [*(tmp_path / "out").rglob("episode_*1.*")]
+    assert not [path for side in ("training", "held-out") for path in (tmp_path / "out" / side).rglob("episode_*1.*")]

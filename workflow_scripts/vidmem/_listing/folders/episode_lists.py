@@ -1,12 +1,14 @@
 """The split of a LeRobot data set: a list of episodes for each side. Such a list may stand for a folder in any command.
 
-In version 3 both sides share their files, so no folder of links could hold one side alone.
+In version 3 both sides share their files, so no folder could hold one side alone. The lists therefore refer to one
+copy of the whole data set, in the folder `dataset` of the split.
 
 Special cases:
     * `vidmem split` also writes the episodes to `split.json`. For a side of up to 200 episodes, it prints the option
       `--dataset.episodes=[...]`.
     * In version 2, the two folders of the split also get the files of their episodes, and a copy of `meta`. In version 3 they
       get none.
+    * With `--no-copy`, the lists refer to the source itself. Such lists stay as they are, until you add `--copy`.
 """
 
 from __future__ import annotations
@@ -29,6 +31,8 @@ from .lerobot import Dataset
 
 TRAINING = "training"
 ENDING = "-episodes.json"
+WHOLE_SET = "dataset"
+"""The folder of a split that has a copy of the data sets with all their episodes."""
 MAX_PRINTED = 200
 """Episodes of a side that the terminal shows. A list that is cut short could be pasted by mistake, so a longer one is named."""
 MAX_PRINTED_DATASETS = 3
@@ -79,7 +83,7 @@ def episode_files(placed: Placed, every: Sequence[Item]) -> dict[Path, EpisodeFi
             if path in leftovers:
                 found[path] = EpisodeFile((), LEFTOVER)
             elif dataset.version == 3:
-                found[path] = EpisodeFile((), f"both sides read it in the data set itself, by their lists *{ENDING}")
+                found[path] = EpisodeFile((), f"both sides read it in the whole data set, by their lists *{ENDING}")
             elif path in listed and (number := dataset.episode_of(path)) is not None:
                 side = side_of.get(Episode(root, number))
                 found[path] = EpisodeFile((side,)) if side else EpisodeFile((), f"episode {number} is left out")
@@ -88,11 +92,17 @@ def episode_files(placed: Placed, every: Sequence[Item]) -> dict[Path, EpisodeFi
     return found
 
 
-def save_episode_lists(out: Path, source: Path, placed: Placed) -> EpisodeLists | None:
+def has_episode_lists(out: Path) -> bool:
+    """Whether the folder of a split has the lists of an earlier split."""
+    return is_episode_list(out / f"{TRAINING}{ENDING}")
+
+
+def save_episode_lists(out: Path, source: Path, placed: Placed, is_copied: bool = False) -> EpisodeLists | None:
     """Write the list of each side into the folder of a split; None if no item is an episode.
 
     Args:
         source: the folder that was split, or a list that stands for it.
+        is_copied: whether the lists refer to its copy in WHOLE_SET.
     """
     from ..._base.store import save_text
 
@@ -100,6 +110,7 @@ def save_episode_lists(out: Path, source: Path, placed: Placed) -> EpisodeLists 
     if not roots:
         return None
     folder = folder_of(source)
+    listed = out / WHOLE_SET if is_copied else folder
     side_of = _sides_of(placed)
     lists = EpisodeLists({side: out / f"{side}{ENDING}" for side in placed}, {}, [])
     for side, items in placed.items():
@@ -108,12 +119,12 @@ def save_episode_lists(out: Path, source: Path, placed: Placed) -> EpisodeLists 
             numbers[root].append(number)
         lists.answer[side] = {readable(relative(root, folder)): own for root, own in numbers.items()}
         stated = {
-            "folder": relative(folder.resolve(), out.resolve()),
+            "folder": relative(listed.resolve(), out.resolve()),
             "episodes": lists.answer[side],
             "other_items": sorted(item.name for item in items if not item.episode),
         }
         save_text(lists.paths[side], json.dumps(stated) + "\n")
-    lists.lines.extend(_lines(folder, lists))
+    lists.lines.extend(_lines(listed, lists))
     return lists
 
 

@@ -77,7 +77,7 @@ def save_split(root: Path, config: Mapping[str, Any], corpus: Corpus) -> pd.Data
         folder.sides |= {key: side for item in of_side for key in keys.get(item.clip_id, ())}
     sides = Sides(examples, placed, dict(zip(table["id"], table["reason"])))
     sides.fill(folder, config["split"].get("copy"))
-    episodes = save_episode_lists(folder.out, Path(source["path"]), placed)
+    episodes = save_episode_lists(folder.out, Path(source["path"]), placed, sides.has_whole_set)
     if not episodes:
         folder.removed += remove_episode_lists(folder.out, SIDES)
 

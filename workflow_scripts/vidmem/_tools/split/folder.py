@@ -76,6 +76,10 @@ class SplitFolder:
         self._new: dict[str, list[Path]] = {}
         self._hashes_of_new = cache(lambda state: {_hash(path) for path in self._new[state] if path.is_file()})
 
+    def has_filled(self, inner: str) -> bool:
+        """Whether an earlier split has written into an inner folder."""
+        return any(name.startswith(f"{inner}/") for name in self._written)
+
     def lacks(self, name: str, file: Path, copy: bool | None) -> bool:
         """Whether `bring` would make a copy where there is no file yet, or only a link."""
         goal = self.out / name

@@ -15,7 +15,7 @@ Special cases:
       Other archives are unpacked, below a folder such as `part_zip/`.
     * An array of several items becomes PNG files, with a text for each caption, but without labels. Its own test data is left
       out.
-    * A LeRobot data set gets a list of episodes beside each side, such as `training-episodes.json`.
+    * A LeRobot data set gets a list of episodes beside each side, such as `training-episodes.json`, and one whole copy.
     * Files of no example, such as `dataset.toml`, are copied to both sides. A Hugging Face dataset card loses its sizes.
       Hidden and excluded files, weights and caches of no example are left out.
     * A repeated split adds the files that an example lacks on its side, such as a new mask. `--out` must be a new folder, an
@@ -36,6 +36,8 @@ from pathlib import Path
 import numpy as np
 from PIL import Image
 
+from ..._base.file_faults import file_fault
+from ..._base.folder_walk import walk_folder
 from ..._base.identity import hash_text
 from ..._base.lists.caption_text import decode_text
 from ..._base.machine.faults import raise_if_machine_fault
@@ -50,7 +52,7 @@ from ..._listing.examples.namesakes import is_tar
 from ..._listing.examples.part_names import ending_of, folders_above
 from ..._listing.examples.set_files import is_footage
 from ..._listing.folders.caption_lists import PROMPT_LISTS
-from ..._listing.folders.episode_lists import Placed
+from ..._listing.folders.episode_lists import WHOLE_SET, Placed, has_episode_lists
 from ..._listing.folders.folder import REPEATED
 from ..._video.files import check_readable, state_of
 from ..._video.reels import Reel
@@ -76,6 +78,7 @@ class Sides:
     Attributes:
         destinations: name of a file or member -> where it is; after `fill`, also of the archives.
         failed: a line for each file that could not be placed.
+        has_whole_set: whether `fill` has made the copy to which lists of episodes refer.
     """
 
     def __init__(self, examples: Examples, placed: Placed, reasons: Mapping[str, str]) -> None:
@@ -84,6 +87,8 @@ class Sides:
         self._clip_ids = {side: {item.clip_id for item in items} for side, items in placed.items()}
         self.destinations = destinations(examples, placed, reasons)
         self.failed: list[str] = []
+        self.has_whole_set = False
+        self._episode_roots = {item.episode.root for items in placed.values() for item in items if item.episode}
         self._taken_apart = set(filter(self._is_taken_apart, self._files.footage))
         whole = {name: members for name, members in self._files.archives.items() if self._taken_apart.isdisjoint(members)}
         self._shards = {name: members for name, members in whole.items() if self._is_shard(name)}
@@ -98,8 +103,17 @@ class Sides:
             VidmemError: the folder does not take the files. If it lacks the room, nothing has been written.
         """
         copies, needed_bytes = self._lacking(folder, copy)
-        check_room(folder.out, needed_bytes, may_link=any(map(self._may_be_linked, copies.values())))
-        with folder.filling(self._clip_ids, {goal: Path(self._files.places[name].file) for goal, name in copies.items()}):
+        may_link = any(map(self._may_be_linked, copies.values()))
+        files = {goal: Path(self._files.places[name].file) for goal, name in copies.items()}
+        stays_linked = has_episode_lists(folder.out) if copy is None else not copy
+        whole_set = {} if stays_linked and not folder.has_filled(WHOLE_SET) else self._whole_set()
+        added = {goal: file for goal, file in whole_set.items() if folder.lacks(goal, file, True)}
+        check_room(folder.out, needed_bytes + sum(file.stat().st_size for file in added.values()), may_link or bool(added))
+        self.has_whole_set = bool(whole_set)
+        folders = [*self._clip_ids, *([WHOLE_SET] if whole_set else [])]
+        with folder.filling(folders, files | added):
+            for goal, file in whole_set.items():
+                folder.bring(goal, file, True)
             for name in sorted(self.destinations.keys() - self._in_shards):
                 try:
                     for side in sorted(self.destinations[name].sides):
@@ -111,7 +125,7 @@ class Sides:
                     self._place_shard(folder, name, side)
             footage = {os.path.realpath(self._files.root / name) for name in self._files.footage if "\0" not in name}
             sources = {goal: self._files.root / name for name, goal in self._goals.items()}
-            folder.remove_leftovers(self._clip_ids, sources, self._item_stems(), footage)
+            folder.remove_leftovers(folders, sources, self._item_stems(), footage)
         for name, members in self._files.archives.items():
             sides = frozenset(side for member in members for side in self.destinations[member].sides)
             how = "a tar, with the samples of each side" if name in self._shards else "its members are unpacked"
@@ -153,6 +167,16 @@ class Sides:
                     yield f"{name}: it points at the unsplit source. Change its paths before you train."
                 elif posixpath.basename(name) in BY_POSITION or footage.intersection(FILE_NAME.findall(text)):
                     yield f"{name}: it describes the unsplit set, and was copied as it is."
+
+    def _whole_set(self) -> dict[str, Path]:
+        """Path in the folder -> file, for all that lists of episodes need: their data sets, and the other placed files."""
+        if not self._episode_roots:
+            return {}
+        files = [entry.path for root in sorted(self._episode_roots) for entry in walk_folder(Path(root))]
+        files += [Path(self._files.places[name].file) for name, place in self.destinations.items() if place.sides]
+        names = {self._files.name_of(file): file for file in files if not file_fault(file)}
+        inner = (name for name in names if not name.startswith("../") and not self._files.is_hidden(name))
+        return {f"{WHOLE_SET}/{name}": names[name] for name in inner}
 
     def _lacking(self, folder: SplitFolder, copy: bool | None) -> tuple[dict[str, str], int]:
         """Path in the folder -> name, for the files that are still to be copied; and the bytes of all that is to be written."""
