@@ -1,8 +1,8 @@
-"""How many held-out clips of `vidmem split --scenes` have their source in training, where no name tells the source.
+"""How many held-out clips of `vidmem split` have their source in training, where no name tells the source.
 
-    python benchmarks/split_by_scenes.py WORK CLASS_FOLDER...
+    python benchmarks/split_by_scenes.py WORK FOLDER...
 
-The folders are classes of UCF-101, whose names v_CLASS_gSOURCE_cCLIP give the truth. WORK is a new folder.
+The folders have clips of UCF-101, whose names v_CLASS_gSOURCE_cCLIP give the truth. WORK is a new folder.
 """
 
 import hashlib
@@ -26,9 +26,7 @@ def main(work: Path, folders: list[Path]) -> None:
         sources[name] = file.stem.rpartition("_")[0]
     for seed in range(SEEDS):
         began = time.process_time()
-        items = vidmem.split(
-            work / "clips", work / str(seed), seed=seed, scenes=True, cache=work / "cache", progress=False
-        ).items
+        items = vidmem.split(work / "clips", work / str(seed), seed=seed, cache=work / "cache", progress=False).items
         if not seed:
             hours = items["seconds"].sum() / 3600
             print(f"{len(items)} clips, {hours:.2f} h: {(time.process_time() - began) / 60 / hours:.1f} CPU minutes an hour")

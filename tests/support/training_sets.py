@@ -14,8 +14,9 @@ from PIL import Image
 from vidmem._audit.keeping.tables import Tables
 from vidmem._listing.corpus import list_source
 from vidmem._listing.examples.assembly import Examples
-from vidmem._tools.split.choice import SIDES, split_table
+from vidmem._tools.split.choice import split_table
 from vidmem._tools.split.folder import SplitFolder
+from vidmem._tools.split.side_names import SIDES
 from vidmem._tools.split.sides import Sides
 
 
@@ -64,7 +65,8 @@ def tables_of(rows, pairs=()):
     """What a search would give for rows with an `id`, and for pairs of ids that overlap."""
     usual = {"set": "training", "keep": True, "group": "", "reason": "", "leak": False, "seconds": np.nan, "status": "ok"}
     items = pd.DataFrame([usual | {"file": row["id"], "example": row["id"], "label": ""} | row for row in rows])
-    return Tables(items, pd.DataFrame(pairs, columns=["id", "other_id"]).assign(relation="overlap", other_set="training"), None)
+    pairs = pd.DataFrame(pairs, columns=["id", "other_id"]).assign(relation="overlap", other_set="training", score=1.0)
+    return Tables(items, pairs, None)
 
 
 def split_set(path, out, held=None, dropped=(), seed=0, copy=None, **keys):

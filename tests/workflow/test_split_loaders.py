@@ -8,7 +8,7 @@ import webdataset
 import yaml
 
 from training_sets import content_of, json_lines, split_set, write_set
-from vidmem._tools.split.choice import SIDES
+from vidmem._tools.split.side_names import SIDES
 
 NAMES = "abcdef"
 

@@ -12,7 +12,8 @@ from typing import Any
 
 import pandas as pd
 
-from .._audit.keeping.tables import TRAINING
+from .._audit.footage.shared_footage import SCENE
+from .._audit.keeping.tables import ON_ONE_SIDE, TRAINING
 from .._audit.pipeline.files import extract_shard, stated_footage
 from .._audit.pipeline.records import Corpus
 from .._audit.search.references import ReferenceShards
@@ -25,6 +26,7 @@ from .._tools.duplicates.files import save_duplicates
 from .._tools.duplicates.kept_files import FILES
 from .._tools.duplicates.search import pairs_of_part
 from .._tools.split.files import SPLIT_FILES, save_split, split_folder
+from .._tools.split.side_names import SIDES
 from .._workflow.setup.duplicate_settings import settings_of_sides
 from .._workflow.setup.first_pass import with_chosen_first_pass
 from .._workflow.setup.folder_audit import completed_config
@@ -69,7 +71,7 @@ class Duplicates:
 
     @property
     def leaks(self) -> pd.DataFrame:
-        """The rows of `pairs` in which both sets have the same footage."""
+        """The rows of `pairs` in which both sets have the same footage. A split adds the pairs by which its sides leak."""
         return self.pairs[self.pairs["leak"]].reset_index(drop=True)
 
     def __repr__(self) -> str:
@@ -127,6 +129,19 @@ def split(
     return _search(folder, against, asked, fps, descriptors, progress, cache, weights, device, reading)
 
 
+def _with_sides(items: pd.DataFrame, pairs: pd.DataFrame, split: pd.DataFrame) -> tuple[pd.DataFrame, pd.DataFrame]:
+    """The tables of a search, with the sides, the reasons and the leaks of a split_table."""
+    split = split.set_index("id")
+    leaking = split.index[split["leak"].astype(bool)]
+    sides, reasons = (items["id"].map(split[column]).fillna("") for column in ("side", "reason"))
+    items = items.assign(
+        side=sides, reason=reasons.where(reasons != "", items["reason"]), leak=items["leak"] | items["id"].isin(leaking)
+    )
+    one, other = (pairs[column].map(split["side"]) for column in ("id", "other_id"))
+    crosses = one.isin(SIDES) & other.isin(SIDES) & (one != other) & pairs["relation"].isin([*ON_ONE_SIDE, SCENE])
+    return items, pairs.assign(leak=pairs["leak"] | (crosses & (pairs["id"].isin(leaking) | pairs["other_id"].isin(leaking))))
+
+
 def _search(
     first: Any, against: Any, asked: dict[str, Any], fps: float | None, preset: str | None, progress: bool,
     cache: Path | str | bool | None, weights: Path | str | None, device: str, reading: dict[str, Any],
@@ -158,11 +173,7 @@ def _search(
             corpus = Corpus({"content": references}, stated_footage(references))
             items, pairs, captions = save_duplicates(root, config, corpus, pairs_of_part(corpus, settings), "exact")
             if "split" in config:
-                table = save_split(root, config, corpus).set_index("id")[["side", "reason"]].reindex(items["id"]).fillna("")
-                items = items.assign(
-                    side=table["side"].to_numpy(),
-                    reason=table["reason"].where(table["reason"] != "", items["reason"].to_numpy()).to_numpy(),
-                )
+                items, pairs = _with_sides(items, pairs, save_split(root, config, corpus))
         answer = json.loads((root / ("split.json" if "split" in config else "duplicates.json")).read_text(encoding="utf-8"))
         texts = dict.fromkeys(("file", "example", "reason"), str)
         files = load_csv(root / (SPLIT_FILES if "split" in config else FILES), dtype=texts)

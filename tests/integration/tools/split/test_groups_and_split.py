@@ -8,7 +8,8 @@ import pytest
 
 from stated_pairs import kept, tables_of
 from vidmem._tools.duplicates.answer import answer_of
-from vidmem._tools.split.choice import BRIDGE, split_answer, split_table
+from vidmem._tools.split.answer import split_answer
+from vidmem._tools.split.choice import BRIDGE, split_table
 
 
 def sides_of(tables, earlier=None, share=0.3, seed=0, scenes=False):
@@ -64,7 +65,7 @@ def test_no_overlap_crosses_a_split_and_no_file_moves_when_it_grows(seed):
     assert all({later[one], later[other]} != {"training", "held-out"} for one, _, other in pairs)
 
 
-def test_the_seed_decides_and_scenes_stay_together_on_request():
+def test_the_seed_decides_and_scenes_stay_together_unless_that_is_turned_off():
     tables = tables_of("abcdefghij", ("a", "same scene", "b"))
     for scenes in (False, True):
         splits = [sides_of(tables, seed=seed, scenes=scenes) for seed in range(12)]
@@ -100,4 +101,5 @@ def test_a_source_stays_on_one_side_with_the_source_that_it_shares_a_duplicate_w
 def test_a_source_that_an_earlier_split_tore_is_named_and_nothing_moves():
     table = split_table(tables_of("abc"), {"a": "training", "b": "held-out"}, 0.5, 0, False, dict.fromkeys("abc", "film"))
     assert list(table["side"]) == ["training", "held-out", "training"]
-    assert split_answer(table, "")["sources_on_both_sides"] == ["film"]
+    answer = split_answer(table, "")
+    assert (answer["sources_on_both_sides"], answer["leaks"]) == (["film"], ["b"])

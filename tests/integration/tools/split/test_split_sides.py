@@ -12,7 +12,7 @@ from long_videos import write
 from trainer_folders import fill, pan
 from training_sets import LAYOUTS, contents, examples_in, files_of_example, json_lines, split_set, write_set
 from vidmem._tools.duplicates.deletable import verdicts
-from vidmem._tools.split.choice import SIDES
+from vidmem._tools.split.side_names import SIDES
 from vidmem.errors import VidmemError
 
 NAMES = ["cat", "cat_2", "cat_21", "a dog", "é", "7", "007", "IMG_0420", "-x", "b&1", "sunset (1)"]

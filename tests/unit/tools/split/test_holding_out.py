@@ -6,7 +6,8 @@ import pytest
 
 from training_sets import tables_of
 from vidmem._datasets.items.roles import REGULARIZATION
-from vidmem._tools.split.choice import split_answer, split_table
+from vidmem._tools.split.answer import split_answer
+from vidmem._tools.split.choice import split_table
 from vidmem._tools.split.holding_out import held_out_groups
 
 

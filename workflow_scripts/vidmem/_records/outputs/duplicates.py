@@ -35,7 +35,10 @@ SPLIT_FOLDER = Layout(
         "split.csv, split-files.csv": "Copies of the two tables.",
         ".vidmem-split.json": "A record of what vidmem has placed. Keep it, or the split cannot be repeated in this folder.",
     },
-    {"training-episodes.json, held-out-episodes.json": "For LeRobot data: the episodes of each side."},
+    {
+        "training-episodes.json, held-out-episodes.json": "For LeRobot data: the episodes of each side.",
+        "dataset/": "For LeRobot data: a copy with all episodes, to which these lists refer.",
+    },
     title="The folder of a split",
 )
 ITEMS = Layout(
@@ -134,11 +137,13 @@ SPLIT_ITEMS = Layout(
         "file": "The item, as in `duplicates.csv`.",
         "side": "`training`, `held-out` or `left out`.",
         "reason": "Why it is left out, or why its side was not chosen at random, such as `placed earlier`.",
-        "leak": "Whether an earlier split has placed it, and it shares footage with the opposite side or with the other set.",
+        "leak": "Whether it is held out, and shares a scene or a source with the training side. Or whether an earlier split "
+        "has placed it, and it shares footage with the opposite side or with the other set.",
         "group, status": "As in `duplicates.csv`.",
         "training_source": "Its [training source](methods/sources.md), if one is known.",
         "example, label": "As in `duplicates.csv`.",
         "set_aside": "`a regularization image` or `a sample of a trainer`; empty for a training example.",
+        "same_scene_as": "If its leak is a shared scene, the most similar item of that scene in training.",
     },
 )
 FILE_SIDES = Layout(
@@ -154,7 +159,8 @@ FILE_SIDES = Layout(
 SPLIT_ANSWER = Layout(
     "split.json",
     "The answer of `vidmem split`. The keys from `n_earlier` on describe a split that was repeated in the same folder. No file "
-    "ever changes its side, so only a split into a new folder corrects what the keys from `leaks` to `not_set_aside` report.",
+    "ever changes its side, so only a split into a new folder corrects `still_duplicates`, the keys below it, or a leak of "
+    "earlier files.",
     {
         "summary": "The lines of `split.txt`.",
         "duplicates": "The whole content of `duplicates.json`.",
@@ -173,12 +179,13 @@ SPLIT_ANSWER = Layout(
         "not_placed": "Files that could not be linked or copied, and earlier copies whose original is gone. Such copies stay.",
         "warnings": "What to check before you train, such as settings that still point at the unsplit folder.",
         "audit": "The command that audits a model with this split.",
+        "leaks": "The files whose `leak` in `split.csv` is true.",
+        "shared_scenes": "Those of them whose leak is a shared scene, with `file` and `same_scene_as`.",
         "n_earlier": "Number of items that an earlier split has placed.",
         "removed": "Links to deleted files, and files that vidmem had added and that are needed no more, if nobody changed "
         "them.",
         "links_replaced": "Links that were replaced with copies.",
         "edited": "Files that you have changed in the split. They stay, and do not follow their originals.",
-        "leaks": "The files whose `leak` in `split.csv` is true.",
         "still_duplicates": "Files whose footage is in the split twice.",
         "examples_on_both_sides, sources_on_both_sides": "Examples and training sources that have files on both sides.",
         "not_set_aside": "Regularization images and a trainer's samples that were placed as ordinary examples.",

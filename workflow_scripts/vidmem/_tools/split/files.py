@@ -26,8 +26,10 @@ from ...errors import VidmemError
 from ..duplicates.answer import answer_of
 from ..duplicates.files import corpus_name, listed_items, load_duplicates, training_datasets, whole_summary
 from ..duplicates.set_summary import change_lines, recognized
-from .choice import COLUMNS, HELD_OUT, LEFT_OUT, SIDES, split_answer, split_table, with_repeats
+from .answer import split_answer
+from .choice import COLUMNS, split_table, with_repeats
 from .folder import SplitFolder
+from .side_names import HELD_OUT, LEFT_OUT, SIDES
 from .sides import Sides
 from .unusable import file_faults, unusable_items, unusable_records
 
@@ -117,8 +119,11 @@ def _chosen(
     files = [File(item.clip_id, item.name, item.source, item.scene) for item in counted]
     sources = {name: found.name for name, found in named_sources(files, setting, training_datasets(config)).items()}
     set_aside = {name: part.set_aside for name, part in examples.parts.items() if part.set_aside}
-    scenes = config["split"].get("scenes", True) or setting == SCENES
-    return split_table(tables, earlier, config["split"]["held_out"], config["seed"], scenes, sources, set_aside, unusable)
+    asked = config["split"].get("scenes")
+    scenes = asked is not False or setting == SCENES
+    are_sources_final = setting != AUTO and not asked
+    share, seed = config["split"]["held_out"], config["seed"]
+    return split_table(tables, earlier, share, seed, scenes, sources, set_aside, unusable, are_sources_final)
 
 
 def _search_lines(duplicates: dict[str, Any], tables: Tables, examples: Examples, uncounted: set[str]) -> list[str]:
@@ -181,7 +186,7 @@ def sides_of_whole_files(items: list[Item], recorded: Mapping[str, str]) -> dict
 
 def _changes(examples: Examples, sides: Sides, folder: SplitFolder) -> dict[str, Any]:
     """What split.json says of the filled folder."""
-    gone = [f"{name}: its source is gone, so it may leak" for name in folder.orphans]
+    gone = [f"{name}: its source is gone, so it was not compared and may leak" for name in folder.orphans]
     lines = {
         "not_placed": [*sides.failed, *gone],
         "warnings": list(sides.warnings()),

@@ -30,16 +30,11 @@ def held_out_groups(groups: Sequence[Labels], training: Labels, held: Labels, sh
     >>> held_out_groups([Counter(cat=1)] * 4 + [Counter(dog=1)] * 2, Counter(), Counter(), 0.5, 0)
     {0, 1, 4}
     """
-    sizes = training + held
-    spread = Counter(sizes)
-    for group in groups:
-        sizes.update(group)
-        spread.update(group.keys())
-    classed = sum(size for label, size in sizes.items() if spread[label] > 1)
-    if len(sizes) > 1 and classed < MIN_CLASSED_SHARE * sizes.total():
+    sizes, has_classes = _sizes(groups, training + held)
+    if not has_classes:
         return held_out_groups([*map(_unlabelled, groups)], _unlabelled(training), _unlabelled(held), share, seed)
-    wanted = max(1, round(share * sizes.total()))
-    quotas = _quotas(sizes, wanted, seed)
+    quotas = _quotas(sizes, share, seed)
+    wanted = quotas.total()
     order = list(range(len(groups)))
     attempts = []
     for attempt in range(ATTEMPTS):
@@ -52,6 +47,12 @@ def held_out_groups(groups: Sequence[Labels], training: Labels, held: Labels, sh
     return min(attempts)[2]
 
 
+def quotas_of(groups: Sequence[Labels], share: float, seed: int) -> Labels:
+    """The examples of each class that are to be held out of some groups. Without classes, all count under the label ''."""
+    sizes, has_classes = _sizes(groups, Counter())
+    return _quotas(sizes if has_classes else _unlabelled(sizes), share, seed)
+
+
 def smallest_group(groups: Sequence[Labels], training: Labels) -> int:
     """The number of the smallest group, if possible of one without which training still has all classes."""
     sizes = Counter(training)
@@ -61,14 +62,26 @@ def smallest_group(groups: Sequence[Labels], training: Labels) -> int:
     return ranks.index(min(ranks))
 
 
+def _sizes(groups: Sequence[Labels], settled: Labels) -> tuple[Labels, bool]:
+    """The examples of each label, and whether the labels are classes."""
+    sizes = Counter(settled)
+    spread = Counter(settled)
+    for group in groups:
+        sizes.update(group)
+        spread.update(group.keys())
+    classed = sum(size for label, size in sizes.items() if spread[label] > 1)
+    return sizes, len(sizes) <= 1 or classed >= MIN_CLASSED_SHARE * sizes.total()
+
+
 def _unlabelled(labels: Labels) -> Labels:
     return Counter({"": labels.total()})
 
 
-def _quotas(sizes: Labels, wanted: int, seed: int) -> Labels:
+def _quotas(sizes: Labels, share: float, seed: int) -> Labels:
     """Share out the wanted examples among the classes, by the largest remainder."""
     total = sizes.total()
-    exact = {label: wanted * size / total for label, size in sizes.items()}
+    wanted = max(1, round(share * total))
+    exact = {label: wanted * size / max(1, total) for label, size in sizes.items()}
     quotas = Counter({label: math.floor(value) for label, value in exact.items()})
 
     def rank(label: str) -> tuple[bool, float, int]:
