@@ -9,6 +9,7 @@ import yaml
 import vidmem
 from forked_snakemake import command
 from long_videos import seconds, write
+from museum.make import MUSEUM, unpack, write_photograph
 
 FAST = {"descriptors": "sscd-distilled-160", "progress": False}
 QUICK = ["--cores", "1", "--config", "descriptors={preset: sscd-distilled-160}"]
@@ -61,3 +62,17 @@ def test_the_python_result_shows_a_divided_scene_unless_sources_are_stated(folde
 
     stated = vidmem.split(folder / "clips", tmp_path / "stated", 0.2, sources="files", **options)
     assert (stated.answer["n_held_out"], stated.answer["leaks"], len(stated.leaks)) == (1, [], 0)
+
+
+def test_a_linked_split_of_a_release_keeps_its_links_and_gets_copies_of_new_files(weights, tmp_path):
+    unpack(MUSEUM / "splits/c2e243a0.tar.xz", tmp_path)
+
+    def links():
+        return {path: path.readlink() for path in (tmp_path / "data").rglob("*") if path.is_symlink()}
+
+    before = links()
+    write_photograph("hubble_deep_field", tmp_path / "footage/stars.jpg")
+    found = vidmem.split(tmp_path / "footage", tmp_path / "data", 0.4, **FAST)
+    assert links() == before
+    assert found.answer["n_links"] == len(before) > 0
+    assert len([*tmp_path.glob("data/*/stars.jpg")]) == 1

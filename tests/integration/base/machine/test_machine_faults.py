@@ -130,6 +130,7 @@ RECORD_NOTHING = {
     "_datasets/items/guesses.py",
     "_listing/kept_listing.py",
     "_listing/listing_files.py",
+    "_tools/split/copying.py",
     "_tools/split/folder.py",
     "_audit/extract/plain_pictures.py",
 }
