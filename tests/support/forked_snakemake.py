@@ -143,8 +143,8 @@ def run_main(folder: str, arguments: list[str], variables: dict[str, str], print
     be_snakemake(arguments)
 
 
-def fork_snakemake(call: list[str], environment: Mapping[str, str], stdout: int | None = None) -> int:
-    """Replaces the command's run_snakemake."""
+def fork_snakemake(call: list[str], environment: Mapping[str, str], stdout: int | None = None, _locks=()) -> int:
+    """Replaces the command's run_snakemake. A fork inherits the locks anyway."""
     _python, option, program, *arguments = call
 
     def child() -> None:

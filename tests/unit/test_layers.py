@@ -19,7 +19,7 @@ LAYERS = (
     ("errors", "_records"),
     ("_compat",),
     ("_base",),
-    ("_config",),
+    ("_config", "_run"),
     ("_weights", "_video"),
     ("_video_paper/method",),
     ("_datasets", "_metrics"),

@@ -24,7 +24,8 @@ from refusals import refused
 from sweeps import slow_except
 from vidmem._cli.command import main
 from vidmem._invmm.call import call
-from vidmem._invmm.call.models import label_of, loaded_entry, saved_entry
+from vidmem._invmm.call.labels import label_of
+from vidmem._invmm.call.models import loaded_entry, saved_entry
 from vidmem._invmm.call.options import Options
 from vidmem._invmm.method.engine import Inverter
 from vidmem._records.outputs.inversions import INVERT_FILES, INVERT_SUMMARY, INVERT_TABLE

@@ -15,6 +15,7 @@ from typing import NamedTuple
 from ..errors import VidmemError
 from .file_faults import cause_of
 from .machine.faults import raise_if_machine_fault, suppress_file_faults
+from .run_marks import is_run
 
 ATTRIBUTES = "._"
 """How the names of files begin that macOS writes beside others where a disk cannot keep their attributes."""
@@ -64,7 +65,10 @@ def walk_folder(root: Path) -> Iterator[Entry]:
     """Yield the files below a folder, sorted by the parts of their paths, and what could not be entered.
 
     Links to folders are followed, but no folder is entered twice. Its files come under its own path if that lies below the
-    root, else under the path of the first link.
+    root, else under the path of the first link. The folders of vidmem's runs are left out, so that no output becomes an input.
+
+    Raises:
+        VidmemError: the root itself is the folder of a run.
     """
     found: list[Entry] = []
     entered: set[tuple[int, int]] = set()
@@ -77,7 +81,13 @@ def walk_folder(root: Path) -> Iterator[Entry]:
             if identity in entered:
                 continue
             entered |= {identity} if identity else set()
-            for inner in entries_of(entry.path):
+            entries = entries_of(entry.path)
+            if is_run(entry.path, {inner.path.name for inner in entries}):
+                if entry.path == root:
+                    hint = "move your own files out of it, or name them by a pattern such as 'FOLDER/*.png'"
+                    raise VidmemError("a folder of videos or images", "the results of a run of vidmem", str(root), hint)
+                continue
+            for inner in entries:
                 (found if not inner.folder else links if inner.linked else waiting).append(inner)
         roots += sorted(links, key=lambda link: link.path.parts)
     yield from sorted(found, key=lambda entry: entry.path.parts)

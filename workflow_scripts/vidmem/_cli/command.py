@@ -13,6 +13,7 @@ import os
 import re
 import shutil
 import sys
+import tempfile
 from argparse import Namespace
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
@@ -29,6 +30,7 @@ from .._base.machine.system import WINDOWS, as_typed, relative
 from .._config.first_look import BRIEF, TOLD_LOADING, VERBOSE, is_of_folders
 from .._config.strict_yaml import read_strictly
 from .._records.verdict import ModelVerdict, Verdict
+from .._run.door import RunFolder
 from .._tools.follow.stopping import Stop
 from .._workflow.outdated_verdict import OUTDATED
 from .._workflow.setup.folder_options import OF_MODEL, READING
@@ -41,6 +43,7 @@ from .cache_command import run_cache_command
 from .follow_options import check_follow, threads_of
 from .gate_command import compare_results, is_verdict, new_verdict_of, verdict_path
 from .invert_command import run_invert_command
+from .start import DRY_RUN, Start
 from .termination import Terminated, ending_on_signals, run_snakemake
 
 ASKED = {"find": "clip", "gate": "against", "collection": "collection"}
@@ -52,8 +55,8 @@ TARGETS = tuple(name for name in COMMANDS if name not in ("audit", *WITHOUT_SNAK
 CORES = ("-c", "--cores", "-j", "--jobs", "--profile", "--workflow-profile", "--executor", "-e")
 """Options of Snakemake that say how much runs at once."""
 USAGE = "vidmem --help lists the commands, and vidmem COMMAND --help their options.\n"
-_DRY_RUN, _QUIET = re.compile(r"--dry(-?run)?|-[pkfFqt]*n\w*"), re.compile(r"--quiet(=.*)?|-[pkfFt]*q\w*")
-"""Options with which somebody asks for what Snakemake has to say; short ones also joined, as in -np."""
+_QUIET = re.compile(r"--quiet(=.*)?|-[pkfFt]*q\w*")
+"""The option with which somebody chooses what Snakemake says; the short one also joined, as in -pq."""
 
 
 def main() -> int:
@@ -93,10 +96,11 @@ def _dispatch(given: Namespace) -> int:
     return _compare(given) if given.command == "compare" else _run(given)
 
 
-def _run(given: Namespace) -> int:
-    call = _call(given)
+def _call_snakemake(given: Namespace, call: Sequence[str], folder: RunFolder | None) -> int:
+    """Run Snakemake under the lock of a folder, if the command holds one. Return its exit status."""
+    check_room()
     check_cache()
-    as_json, dry = getattr(given, "json", False), any(map(_DRY_RUN.fullmatch, given.rest))
+    as_json, dry = getattr(given, "json", False), any(map(DRY_RUN.fullmatch, given.rest))
     shown = given.verbose or dry or any(map(_QUIET.fullmatch, given.rest))
     stream = sys.stderr if as_json else sys.stdout
     if shown:
@@ -107,10 +111,19 @@ def _run(given: Namespace) -> int:
     environment |= os.environ | {BRIEF: "" if shown else "1", VERBOSE: "1" * given.verbose}
     if getattr(given, "model", None):
         environment[TOLD_LOADING] = "1"
-    status = run_snakemake(command, environment, stdout=2 if as_json else None)
-    if status or dry or given.command == "gate":
+    environment |= folder.environment if folder else {}
+    return run_snakemake(command, environment, 2 if as_json else None, folder.descriptors if folder else ())
+
+
+def _run(given: Namespace) -> int:
+    with Start(given) as start:
+        call = _call(given, start)
+        status = _call_snakemake(given, call, start.folder)
+        if not status and not start.only_plans:
+            start.keep_settings()
+    if status or any(map(DRY_RUN.fullmatch, given.rest)) or given.command == "gate":
         return status
-    if not (as_json or any(value for name, value in vars(given).items() if name.startswith("fail_on"))):
+    if not (getattr(given, "json", False) or any(value for name, value in vars(given).items() if name.startswith("fail_on"))):
         return status
     if given.command in BEFORE_TRAINING:
         answer = json.loads((_results_of(call) / f"{given.command}.json").read_text(encoding="utf-8"))
@@ -124,14 +137,15 @@ def _follow(given: Namespace) -> int:
     check_follow(given)
     os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # between small products, further threads only spin
     stop = Stop()
-    with stop.listening():
+    with stop.listening(), Start(given) as start:
         gc.disable()  # the imported modules hold no garbage, and every update would search them for it
         from .._tools.follow.failing import stops_training
         from .._tools.follow.loop import Follower
+        from .._workflow.setup.folder_audit import run_of
 
         gc.freeze()
         gc.enable()
-        follower = Follower(given, threads_of(given), stop)
+        follower = Follower(given, start.open(run_of(given)), threads_of(given), stop)
         _link_name(given.name, follower.root)
 
         def has_failed() -> bool:
@@ -229,6 +243,18 @@ def _thresholds(given: Namespace) -> dict[str, Any]:
     return {name: value for name, value in vars(given).items() if name.endswith("_threshold") and value is not None}
 
 
+def check_room() -> None:
+    """Raise VidmemError if no file can be written here. Snakemake would end in a traceback, while it opens its log."""
+    try:
+        with tempfile.TemporaryFile(dir=os.curdir, buffering=0) as file:
+            file.write(b"room")
+    except OSError as error:
+        from .._base.store import NO_ROOM, named_error
+
+        if error.errno in NO_ROOM:  # a folder that is read-only will do with --directory
+            raise named_error(error, Path.cwd()) from error
+
+
 def check_cache() -> None:
     """Raise VidmemError if Snakemake cannot write its cache. It would end in a traceback, before it reads the workflow."""
     folder = Path(user_cache_dir("snakemake", "snakemake"))
@@ -247,10 +273,14 @@ def snakemake_call(words: Sequence[str]) -> list[str]:
     Raises:
         VidmemError: an unknown command, or a file that is missing or is none.
     """
-    return _call(parse(words))
+    given = parse(words)
+    with Start(given) as start:
+        call = _call(given, start)
+        start.keep_settings()
+    return call
 
 
-def _call(given: Namespace) -> list[str]:
+def _call(given: Namespace, start: Start) -> list[str]:
     command, rest, folder = given.command, given.rest, workflow_folder()
     if command in WITHOUT_SNAKEMAKE:
         raise VidmemError("a command that runs the workflow", command, "vidmem")
@@ -263,14 +293,14 @@ def _call(given: Namespace) -> list[str]:
     configurations = [_shipped(path, "configs/") for path in given.configurations]
     of_folders = (*READING, *SIDE_OPTIONS.values(), *SIDE_AXES.values(), *OF_MODEL)
     if command in BEFORE_TRAINING:
-        configurations.insert(0, _duplicates_configuration(given))
+        configurations.insert(0, _duplicates_configuration(given, start))
     elif any(
         getattr(given, name, None) is not None
         for name in ("training", "generated", "model", "held_out", "first_frames", "name", *of_folders)
     ):
-        from .._workflow.setup.folder_audit import write_configuration
+        from .._workflow.setup.folder_audit import run_of, write_configuration
 
-        own = str(write_configuration(given, rest))
+        own = str(write_configuration(given, rest, start.open(run_of(given))))
         configurations = [own, *(path for path in configurations if path != own)]
     for path in configurations:
         if not Path(path).is_file():
@@ -282,7 +312,7 @@ def _call(given: Namespace) -> list[str]:
     cores = [] if any(word.split("=")[0] in CORES or re.fullmatch(r"-[cj]\w+", word) for word in rest) else ["--cores", "all"]
     files = configurations or [_only_audit(folder) if command in OF_AN_AUDIT else _seen(folder / "config.yaml")]
     if getattr(given, "labels", None):
-        asked += _with_labels(given, Path(files[0]))
+        asked += _with_labels(given, Path(files[0]), start)
     for option, key in (("sources", "training_sources"), ("sample_names", "sample_names")):
         value = getattr(given, option, None)
         if value is not None and read_strictly(Path(files[0])).get(key, "auto") != value:
@@ -328,30 +358,31 @@ def _is_target(word: str) -> bool:
     return not word.startswith("-") and "=" not in word and not is_configuration(word)
 
 
-def _with_labels(given: Namespace, file: Path) -> list[str]:
+def _with_labels(given: Namespace, file: Path, start: Start) -> list[str]:
     """The setting that --labels stands for. A configuration that the command has written keeps it in place of that."""
     from .._workflow.setup.folder_audit import checked_labels, labels_section
     from .._workflow.setup.user_edits import save_configuration
 
     if is_of_folders(file):
+        folder = start.open(RunFolder(file.parent.resolve() if _is_alias(file.parent) else file.parent))
         stored = read_strictly(file)
         settings = {key: value for key, value in stored.items() if key != "labels"} | labels_section(given, {}, file)
         if settings != stored:
-            save_configuration(file, settings)
+            save_configuration(folder, file, settings)
         return []
     if given.labels == "none":
         raise VidmemError("a file of labels", "none", "--labels", f"delete the key labels of {file}")
     return [f"labels={json.dumps({'file': checked_labels(given.labels)}, ensure_ascii=False)}"]
 
 
-def _duplicates_configuration(given: Namespace) -> str:
+def _duplicates_configuration(given: Namespace, start: Start) -> str:
     """The configuration that `duplicates` or `split` was given in place of a folder, or else the one that is written for it."""
-    from .._workflow.setup.duplicate_settings import write_settings
+    from .._workflow.setup.duplicate_settings import run_of_sets, write_settings
 
     if not given.subject.endswith((".yaml", ".yml")):
         if given.command == "split" and not given.out:
             raise VidmemError("--out with a folder for the split", "no --out", "vidmem split", "vidmem split --help")
-        return str(write_settings(given))
+        return str(write_settings(given, start.open(run_of_sets(given))))
     usual = vars(parse([given.command, given.subject]))
     if stated := [
         key

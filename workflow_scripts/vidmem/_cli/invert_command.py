@@ -12,8 +12,10 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from .._base.machine.installed import require
+from .._compat.conversions import read_object
 from .._invmm.call.options import Options
 from .._models.named_function import split_name
+from .._run.door import RESULTS, RunFolder
 from .._workflow.setup.folder_options import COUNT, OF_MODEL, PROMPTING, READING, SETTINGS
 from ..errors import VidmemError
 
@@ -28,6 +30,13 @@ OWN_HELP = {
     "dtype": "number format; default: bfloat16 where float32 is too large or too slow, and is not needed",
 }
 """Options of OF_MODEL whose default is another one in an inversion."""
+OPTIONS = "options.json"
+"""File in the folder of a run with the options that were stated."""
+KEPT = (
+    *(key for key in OF_MODEL if key not in ("adapter", *PROMPTING)),
+    *("held_out", "levels", "max_steps", "mode", "preset", "plan", "seed"),
+)
+"""Options that keep their stored value if a repeated command leaves them out. The adapters are a part of the model."""
 
 
 def add_invert_options(parser: argparse.ArgumentParser) -> None:
@@ -44,7 +53,6 @@ def add_invert_options(parser: argparse.ArgumentParser) -> None:
         if key not in PROMPTING:
             names = ["--fps", "--frame-rate"] if key == "fps" else [f"--{key}"]
             model.add_argument(*names, **how).help = OWN_HELP.get(key, how["help"])
-    parser.set_defaults(device="auto")
     search = parser.add_argument_group("the inversion")
     search.add_argument(
         "--max-steps", type=COUNT, metavar="N", help="optimization steps after which an item is given up; default: 200"
@@ -62,7 +70,7 @@ def add_invert_options(parser: argparse.ArgumentParser) -> None:
         **SETTINGS,
         help="change one hyperparameter, such as batch=8 or samples=4. The keys are those of `inversions.<name>.plan`",
     )
-    search.add_argument("--seed", type=int, default=0, metavar="N", help="seed of the optimization; default: %(default)s")
+    search.add_argument("--seed", type=int, metavar="N", help="seed of the optimization; default: 0")
     search.add_argument(
         "--weights", metavar="FILE", help="SSCD's weights in place of a download, such as Meta's sscd_disc_mixup.torchscript.pt"
     )
@@ -75,16 +83,61 @@ def run_invert_command(given: argparse.Namespace) -> int:
         VidmemError: see vidmem.invert.
     """
     require("vidmem invert")
+    from .._invmm.call.labels import label_of
+    from .._workflow.setup.folder_audit import name_of
+
+    label = label_of(given.model, given.adapter or ())
+    name = name_of(given.name or f"invmm-{label}-{Path(given.items).resolve().stem}")
+    with RunFolder(RESULTS / name, filter(None, (given.items, given.held_out))) as folder:
+        if not given.estimate:
+            folder.lock()
+        given = _with_stored_options(given, label, folder.root / OPTIONS)
+        try:
+            return _invert(given, label, folder)
+        except VidmemError:
+            folder.undo_settings()
+            raise
+
+
+def _with_stored_options(given: argparse.Namespace, label: str, file: Path) -> argparse.Namespace:
+    """The options, with the stored value of each that is left out. Those of another model would not fit."""
+    from .._workflow.setup.kept_options import name_kept
+
+    stored = read_object(file)
+    keys = KEPT if stored.get("model") == label else ()
+    kept = {key: stored[key] for key in keys if key in stored and getattr(given, key) is None}
+    name_kept({(key,): value for key, value in kept.items()}, file)
+    return argparse.Namespace(**vars(given) | kept)
+
+
+def _invert(given: argparse.Namespace, label: str, folder: RunFolder) -> int:
     if given.device != "cpu" and not given.estimate and not split_name(given.model):  # a function may use several GPUs
         claim_gpu()
     from .._base.machine.faults import naming_machine_faults
     from .._invmm.call.call import prepare, run, with_stored_dtype
     from .._invmm.call.result import save_result
-    from .._workflow.setup.folder_audit import name_of
 
     _quiet_libraries()
-    alike = ("size", "frames", "guidance", "steps", "sampler", "mode", "preset", "seed", "dtype", "device", "weights")
-    options = Options(
+    with tempfile.TemporaryDirectory(prefix="vidmem-", ignore_cleanup_errors=True) as scratch, naming_machine_faults():
+        prepared = prepare(given.items, given.model, given.held_out, _options_of(given), Path(scratch))
+        if given.estimate:
+            return _print_estimate(with_stored_dtype(prepared, folder.root), given)
+        stated = {"model": label} | {key: value for key in KEPT if (value := getattr(given, key)) is not None}
+        folder.save_settings({folder.root / OPTIONS: json.dumps(stated, indent=2, default=str) + "\n"})
+        try:
+            result = save_result(run(prepared, folder.root), folder.root)
+        except KeyboardInterrupt:
+            print(f"\nStopped. What was finished is kept in {folder.root}. Go on with the same command.", file=sys.stderr)
+            raise
+    print(result, file=sys.stderr if given.json else sys.stdout)
+    if given.json:
+        print(json.dumps(result.record(), indent=2))
+    return 0
+
+
+def _options_of(given: argparse.Namespace) -> Options:
+    alike = ("size", "frames", "guidance", "steps", "sampler", "mode", "preset", "dtype", "weights")
+    return Options(
         adapters=given.adapter or (),
         fps=given.fps,
         arguments=dict(given.argument or ()),
@@ -92,22 +145,10 @@ def run_invert_command(given: argparse.Namespace) -> int:
         max_steps=given.max_steps,
         offload=given.offload,
         levels=given.levels,
+        seed=given.seed or 0,
+        device=given.device or "auto",
         **{name: getattr(given, name) for name in alike},
     )
-    with tempfile.TemporaryDirectory(prefix="vidmem-", ignore_cleanup_errors=True) as scratch, naming_machine_faults():
-        prepared = prepare(given.items, given.model, given.held_out, options, Path(scratch))
-        folder = Path("results", name_of(given.name or f"invmm-{prepared.label}-{Path(given.items).resolve().stem}"))
-        if given.estimate:
-            return _print_estimate(with_stored_dtype(prepared, folder), given)
-        try:
-            result = save_result(run(prepared, folder), folder)
-        except KeyboardInterrupt:
-            print(f"\nStopped. What was finished is kept in {folder}. Go on with the same command.", file=sys.stderr)
-            raise
-    print(result, file=sys.stderr if given.json else sys.stdout)
-    if given.json:
-        print(json.dumps(result.record(), indent=2))
-    return 0
 
 
 def claim_gpu() -> None:
@@ -141,8 +182,8 @@ def _print_estimate(prepared: Prepared, given: argparse.Namespace) -> int:
     """Without a GPU here, the estimate for one is added: people plan on a laptop, and run elsewhere."""
     from .._api.calls import has_gpu
 
-    if given.device != "auto":
-        devices = [given.device]
+    if prepared.options.device != "auto":
+        devices = [prepared.options.device]
     else:
         devices = ["cuda"] if prepared.options.offloads or has_gpu("auto") else ["cpu", "cuda"]
     costs = [cost for device in devices if (cost := prepared.cost(device))]

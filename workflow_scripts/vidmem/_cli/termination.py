@@ -49,9 +49,18 @@ def ending_on_signals() -> Iterator[None]:
         yield
 
 
-def run_snakemake(command: Sequence[str], environment: Mapping[str, str], stdout: int | None = None) -> int:
-    """Run Snakemake and return its exit status. If this process is terminated meanwhile, the whole run ends first."""
-    snakemake = subprocess.Popen(command, env=environment, stdout=stdout, preexec_fn=_interrupt_when_orphaned())
+def run_snakemake(
+    command: Sequence[str], environment: Mapping[str, str], stdout: int | None = None, locks: Sequence[int] = ()
+) -> int:
+    """Run Snakemake and return its exit status. If this process is terminated meanwhile, the whole run ends first.
+
+    Args:
+        locks: descriptors of locked files. Snakemake inherits them, so they stay locked until it ends, even after SIGKILL here.
+    """
+    inherited = () if WINDOWS else locks
+    snakemake = subprocess.Popen(
+        command, env=environment, stdout=stdout, pass_fds=inherited, preexec_fn=_interrupt_when_orphaned()
+    )
     try:
         return snakemake.wait()
     except Terminated:

@@ -60,11 +60,14 @@ def _is_at(path: Path, file: BinaryIO) -> bool:
 
 
 @contextlib.contextmanager
-def hold_locks(hints: Mapping[Path, str]) -> Iterator[None]:
+def hold_locks(hints: Mapping[Path, str]) -> Iterator[list[int]]:
     """Hold the locks of a run until the block ends. Then their files are removed.
 
     Args:
         hints: lock file -> what to do if another run holds it. Missing parent folders are made.
+
+    Yields:
+        The descriptors of the open lock files.
 
     Raises:
         VidmemError: another run holds one of them, or one cannot be written.
@@ -76,7 +79,7 @@ def hold_locks(hints: Mapping[Path, str]) -> Iterator[None]:
         for path, hint in hints.items():
             held[path] = _take(path, hint)
         beats.start()
-        yield
+        yield [file.fileno() for file in held.values()]
     finally:
         ended.set()
         if beats.ident:

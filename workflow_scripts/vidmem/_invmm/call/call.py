@@ -39,6 +39,7 @@ from ..._models.named_function import call_function, split_name
 from ..._models.networks.precision import networks_of, swaps_weights
 from ..._models.signatures import call_of
 from ..._models.wrapping.pipelines import WrappedPipeline
+from ..._run.door import RunFolder
 from ..._video.frames import fit_frames
 from ..._weights.fetch import user_weights
 from ..._weights.pinned import origin_of, weights_hash
@@ -51,12 +52,12 @@ from ..method.replicas import Describe, ReplicaJudge
 from ..planning.cost import InversionCost
 from ..summary import InvertedItem, inversion_table, item_name, sampler_lines, score_text
 from .items import read_items, side_of
+from .labels import label_of
 from .models import (
     check_saved,
     digest_of_function,
     digest_of_record,
     fetch_and_load,
-    label_of,
     label_of_loaded,
     loaded_entry,
     saved_cost,
@@ -164,7 +165,8 @@ def invert(
         offload: 'model' keeps one network of a saved model on the GPU at a time, and 'sequential' one block of its denoiser.
             None takes the least that fits. A loaded pipeline keeps its own offload, and its weights in fp8.
         descriptors, weights: the preset of SSCD that compares samples with items, and its weights; see `compare`.
-        out: folder for invmm.csv, invmm.json and invmm.html. With a saved model, a second call resumes the first.
+        out: folder for invmm.csv, invmm.json and invmm.html. It must be new, empty, or that of an earlier call.
+            With a saved model, a second call resumes the first.
         progress: whether the estimate, a progress bar and a line for each finished item are shown.
         levels: black and white of arrays, or their mean and std; see `compare`.
 
@@ -179,9 +181,13 @@ def invert(
         offload=offload, max_steps=max_steps, descriptors=descriptors, weights=weights, progress=progress, levels=levels,
     )  # fmt: skip
     with tempfile.TemporaryDirectory(prefix="vidmem-", ignore_cleanup_errors=True) as scratch, naming_machine_faults():
-        folder = Path(scratch) if out is None else Path(out)
-        result = run(prepare(items, model, held_out, options, Path(scratch)), folder)
-    return result if out is None else save_result(result, folder)
+        if out is None:
+            return run(prepare(items, model, held_out, options, Path(scratch)), Path(scratch))
+        with RunFolder(Path(out), filter(is_path, (items, held_out)), "give another out") as folder:
+            folder.lock()
+            prepared = prepare(items, model, held_out, options, Path(scratch))
+            folder.note({})
+            return save_result(run(prepared, folder.root), folder.root)
 
 
 def prepare(items: Any, model: Any, held_out: Any, options: Options, scratch: Path) -> Prepared:
@@ -196,7 +202,7 @@ def prepare(items: Any, model: Any, held_out: Any, options: Options, scratch: Pa
     }
     named = split_name(model) if is_path(model) else None
     if named or not is_path(model):
-        label = f"{Path(named[0]).stem}-{named[1]}" if named else ""
+        label = label_of(model, ()) if named else ""
         model = classic_view(call_function(Path(named[0]), named[1]) if named else model)
         entry = loaded_entry(model, options)
         if needs_caption(model):

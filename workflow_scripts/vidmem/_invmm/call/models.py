@@ -15,7 +15,6 @@ from __future__ import annotations
 
 import hashlib
 from argparse import Namespace
-from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
@@ -51,12 +50,11 @@ from ...errors import VidmemError
 from ..method.adapters import InvertibleModel
 from ..method.inputs import load_model
 from ..planning.cost import InversionCost, inversion_cost, needs_float32
+from .labels import absolute_path
 from .options import Options
 
 KEYS = ("pipeline", "path", "adapters", "size", "frames", "fps", "guidance", "scheduler", "first_frame", "steps")
 """Keys of a model that an inversion takes over."""
-USUAL_NAMES = ("pytorch_lora_weights", "adapter_model")
-"""Names that diffusers and peft give to every adapter."""
 
 
 def saved_entry(model: Path | str, options: Options) -> tuple[Config, Path]:
@@ -67,13 +65,8 @@ def saved_entry(model: Path | str, options: Options) -> tuple[Config, Path]:
     given = dict.fromkeys(OF_MODEL) | {"adapter": [*map(str, options.adapters)], "sampler": options.sampler}
     entry = model_entry(Namespace(model=str(model), **given | options.model_keys()), Path.cwd())
     for keys in (entry, *entry.get("adapters", ())):
-        keys["path"] = str(_absolute(Path(keys["path"]))) if Path(keys["path"]).exists() else keys["path"]
+        keys["path"] = str(absolute_path(Path(keys["path"]))) if Path(keys["path"]).exists() else keys["path"]
     return {key: entry[key] for key in KEYS if key in entry} | options.model_keys(), settings_of_model(str(model))
-
-
-def _absolute(path: Path) -> Path:
-    """A file keeps its name. In the hub's cache it is a link to a blob, which has no ending and no configuration beside it."""
-    return path.resolve() if path.is_dir() else path.parent.resolve() / path.name
 
 
 def loaded_entry(pipeline: Any, options: Options) -> Config:
@@ -90,13 +83,6 @@ def loaded_entry(pipeline: Any, options: Options) -> Config:
     # Its class is loaded already, whoever wrote it.
     entry |= {"pipeline": name, "path": ".", "trust_remote_code": True, "first_frame": first_frame_of(name, call)}
     return {key: value for key, value in entry.items() if value is not None}
-
-
-def label_of(model: Path | str, adapters: Sequence[Path | str]) -> str:
-    """A saved model in words. Trainers give each checkpoint's adapter the same file name, so its folder names it."""
-    paths = [_absolute(Path(adapter)) for adapter in adapters]
-    names = [path.parent.name if path.stem in USUAL_NAMES else path.stem for path in paths]
-    return " with ".join([Path(model).resolve().name, *names])
 
 
 def label_of_loaded(pipeline: Any) -> str:

@@ -67,18 +67,26 @@ class InversionResult:
 def save_result(result: InversionResult, folder: Path) -> InversionResult:
     """Write invmm.csv, invmm.json and invmm.html, and return the result with the place of its page.
 
-    An earlier result with other settings is not lost: its files move to a folder of their own.
+    An earlier result with other settings, or with a score that this one lacks, is not lost: its files move to a folder.
     """
-    earlier = read_object(folder / "invmm.json").get("settings")
-    settings = json.loads(json.dumps(result.summary["settings"]))
-    stated = EARLIER_SETTINGS | (earlier or {})  # an earlier release stated fewer settings
-    if earlier and stated != {key: settings.get(key) for key in stated}:
-        aside = folder / f"earlier-{hash_text(earlier)[:8]}"
+    earlier = read_object(folder / "invmm.json")
+    if earlier and not _has_all_of(json.loads(json.dumps(result.record())), earlier):
+        aside = folder / f"earlier-{hash_text(earlier.get('settings'), sorted(_scores_of(earlier), key=str))[:8]}"
         aside.mkdir(exist_ok=True)
         for file in folder.glob("invmm.*"):
             file.replace(aside / file.name)
-        print(f"The result with other settings has moved to {aside}.", file=sys.stderr)
+        print(f"The result with other settings or items has moved to {aside}.", file=sys.stderr)
     save_csv(folder / "invmm.csv", result.scores)
     save_json(folder / "invmm.json", result.record())
     save_text(folder / "invmm.html", result.html)
     return replace(result, page=folder / "invmm.html")
+
+
+def _has_all_of(record: dict[str, Any], earlier: dict[str, Any]) -> bool:
+    """Whether the content of one invmm.json has the settings and all scores of another."""
+    stated = EARLIER_SETTINGS | earlier.get("settings", {})  # an earlier release stated fewer settings
+    return stated == {key: record["settings"].get(key) for key in stated} and _scores_of(earlier) <= _scores_of(record)
+
+
+def _scores_of(record: dict[str, Any]) -> set[tuple[str, float | None]]:
+    return {(row["item"], row["score"]) for row in record.get("scores", ())}

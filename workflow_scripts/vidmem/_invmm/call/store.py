@@ -36,13 +36,12 @@ class Store:
         """Give an inverter the test that is stored for any of some targets, and check the sampler of its test, once.
 
         Raises:
-            VidmemError: there is no target.
+            VidmemError: there is no target, or a stored inversion would be replaced.
         """
         if (first := next(targets, None)) is None:
             raise VidmemError("an item that can be inverted", "none that can be read", "the items")
         for target in chain([first], targets) if self.folder and self.folder.is_dir() else ():
-            if inverter.adopt_test([target], self.checkpoint(target, inverter.seed), self.identity):
-                break
+            self._check_stored(inverter, target)
         name = hash_text(self.identity, inverter.plan.keep_clipping, inverter.seed)[:20]
         file = self.folder and self.folder / f"{name}.sampler.json"
         if file and (stored := read_object(file)).keys() == {*SamplerChoice._fields}:
@@ -52,3 +51,11 @@ class Store:
         if file:
             save_json(file, found._asdict())
         return found
+
+    def _check_stored(self, inverter: Inverter, target: Target) -> None:
+        """Take over the test of an item's checkpoint. Raise VidmemError if the item would be inverted anew in its place."""
+        checkpoint = self.checkpoint(target, inverter.seed)
+        inverter.adopt_test([target], checkpoint, self.identity)
+        if checkpoint and checkpoint.exists() and not inverter.can_resume(inverter.plan, [target], checkpoint, self.identity):
+            hint = f"to keep it, choose another --name or out; to compute it again, delete {self.folder}"
+            raise VidmemError("that stored inversions stay", "one of other hyperparameters", str(checkpoint), hint)

@@ -229,7 +229,7 @@ class Inverter:
         self.wanted = [np.asarray(self.describe(self.model.as_drawn(target.frames)), np.float32) for target in targets]
         self.state: State = {}
         self.adopt_test(targets, checkpoint, identity)
-        self.identity, self.earlier = self._identities(self.plan, targets, identity)
+        self.identity, *self.alike = self._identities(self.plan, targets, identity)
         if checkpoint is not None and checkpoint.exists():
             self._load(checkpoint)
         pipeline = self.model.pipeline
@@ -253,11 +253,15 @@ class Inverter:
         former = with_papers_test(self.plan)
         if former == self.plan or checkpoint is None or not checkpoint.exists():
             return False
-        stored = torch.load(checkpoint, weights_only=True, map_location="cpu", mmap=True)["identity"]
-        if stored not in self._identities(former, targets, identity):
+        if not self.can_resume(former, targets, checkpoint, identity):
             return False
         self.plan = former
         return True
+
+    def can_resume(self, plan: InversionPlan, targets: Sequence[Target], checkpoint: Path, identity: str) -> bool:
+        """Whether `run` would go on from a checkpoint under a plan, and not start anew."""
+        stored = torch.load(checkpoint, weights_only=True, map_location="cpu", mmap=True)["identity"]
+        return stored in self._identities(plan, targets, identity)
 
     def _work(self, checkpoint: Path | None, every: int, report: Report | None) -> None:
         periods = 0
@@ -470,15 +474,15 @@ class Inverter:
 
     # Checkpoints are written right after a check, when no random stream has a state that would have to be saved.
 
-    def _identities(self, plan: InversionPlan, targets: Sequence[Target], identity: str) -> tuple[str, str]:
-        """Digests of all that decides the result, as it is stated today, and as c2f3d33 stated it."""
+    def _identities(self, plan: InversionPlan, targets: Sequence[Target], identity: str) -> list[str]:
+        """Digests of all that decides the result: as it is stated now, on other devices, and as c2f3d33 stated it."""
         images = [(target.image_id, hash_frames(target.frames), target.caption) for target in targets]
-
-        def digest(fields: dict) -> str:
-            return hash_text(identity, hash_text(json.dumps(fields), self.seed, str(self.model.device), images))
-
         today = without_own_test(asdict(plan))
-        return digest(today), digest(without_added(today))
+        return [
+            hash_text(identity, hash_text(json.dumps(fields), self.seed, device, images))
+            for fields in (today, without_added(today))
+            for device in (str(self.model.device), "cpu", "cuda", "cuda:0", "mps", "mps:0")
+        ]
 
     def _save(self, path: Path) -> None:
         slots = [vars(slot) for slot in self.active]
@@ -492,7 +496,7 @@ class Inverter:
 
     def _load(self, path: Path) -> None:
         content = torch.load(path, weights_only=True, map_location=self.model.device)
-        if content["identity"] not in (self.identity, self.earlier):
+        if content["identity"] not in (self.identity, *self.alike):
             LOGGER.warning("%s belongs to another model, plan or set of targets: the inversion starts anew", path)
             return
         self.next, self.state = content["next"], content["state"]

@@ -161,7 +161,9 @@ INVERT_FILES = Layout(
     {
         "invmm.html": "The page.",
         "invmm.csv, invmm.json": "[The scores](#invmmcsv), and [their summary](#invmmjson).",
-        "earlier-<digest>/": "A run with other settings moves the three files above to this folder.",
+        "earlier-<digest>/": "A run with other settings, or without an earlier item, moves the three files above to this "
+        "folder.",
+        "options.json": "The options that the command was given. A repeated command keeps those that it leaves out.",
         "model.json, weights.json": "The hashes of the model's files, and that of the weights of SSCD.",
         "loading.json": "The number format in which a repeated command goes on.",
         "inversions/": "Serves only to resume, and may be deleted. It takes about 250 MB for each video of Wan's default size.",

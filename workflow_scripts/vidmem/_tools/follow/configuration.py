@@ -23,6 +23,7 @@ from ..._datasets.layouts import is_still
 from ..._listing.samples.inputs import Inputs
 from ..._listing.samples.listing import Made, as_source, list_made
 from ..._listing.trainers.name_parts import ARRAY_SUFFIX
+from ..._run.door import RunFolder
 from ..._workflow.setup.aspects import aspect_ratios
 from ..._workflow.setup.folder_audit import configuration_of, footage_of, stored_configuration
 from ..._workflow.setup.inventory import inventory
@@ -50,11 +51,12 @@ class Configuration:
         VidmemError: an option is wrong, or there are no training data. This is checked before the first sample exists.
     """
 
-    def __init__(self, given: Namespace) -> None:
+    def __init__(self, given: Namespace, folder: RunFolder) -> None:
         self._given = given
+        self._folder = folder
         self._said: set[str] = set()
         self._kinds: dict[str, Hashable] = {}
-        self.file, self._stored = stored_configuration(given)
+        self.file, self._stored = stored_configuration(folder)
         self._configure()
         for source in self.config["corpora"]["training"]["sources"]:
             if not footage_of(source):
@@ -98,7 +100,8 @@ class Configuration:
         return settings
 
     def _save(self, settings: dict[str, Any]) -> None:
-        save_configuration(self.file, settings)
+        save_configuration(self._folder, self.file, settings)
+        self._folder.begin()
         if "gpus" not in read_record(self.config):  # a later plain audit then takes the same network, and the cached features
             update_record(self.config, {"gpus": 0})
 

@@ -30,11 +30,11 @@ from ..._audit.report.empty_audit import nothing_compared
 from ..._base.cache import UnnamedCache, chosen_cache, forget_claims, using
 from ..._base.logs import BAR, allow_open_files
 from ..._base.machine.faults import MachineError, naming_machine_faults
-from ..._base.machine.file_locks import hold_locks
 from ..._base.text import on_one_line, some
 from ..._config.audit import Audit
 from ..._listing.samples.first_frames import NoSampleFitsError
 from ..._records.verdict import Verdict
+from ..._run.door import RunFolder
 from ..._weights.fetch import fetch_weights
 from ..._weights.of_run import weights_of_run
 from ...errors import ClipError, VidmemError
@@ -52,7 +52,7 @@ LONGEST_BATCH_S = 3.0
 
 
 class Follower:
-    """One call of `vidmem audit --follow`.
+    """One call of `vidmem audit --follow`. The caller holds the lock of its folder.
 
     Attributes:
         root: results/<run>.
@@ -62,12 +62,12 @@ class Follower:
         VidmemError: see Configuration.
     """
 
-    def __init__(self, given: Namespace, threads: int, stop: Stop) -> None:
+    def __init__(self, given: Namespace, folder: RunFolder, threads: int, stop: Stop) -> None:
         self._threads = threads
         self._stop = stop
         self._cache = chosen_cache() or UnnamedCache(0.2)  # each update would make all previews again
-        self._configuration = Configuration(given)
-        self.root = self._configuration.file.parent
+        self._configuration = Configuration(given, folder)
+        self.root = folder.root
         self.verdict: Verdict | None = None
         config = self._configuration.config
         self._weights = weights_of_run(config, Audit(config).descriptor_weights)
@@ -87,13 +87,12 @@ class Follower:
             Whether any sample was compared.
 
         Raises:
-            VidmemError: another run works in results/<run>, or a step fails.
+            VidmemError: a step fails.
         """
         cv2.setNumThreads(1)  # its threads would spin while the network needs the cores
         allow_open_files()
         BAR.set(partial(tqdm, leave=False, delay=2, disable=None))
-        lock = {Path(f"{self.root}.lock"): "wait for it, end it, or add --name NAME"}
-        with hold_locks(lock), using(self._cache), naming_machine_faults():
+        with using(self._cache), naming_machine_faults():
             state = "" if self._folder.is_dir() else ", which does not exist yet"
             self._news.event(f"Following {on_one_line(str(self._folder))}{state}. Ctrl-C finishes the audit.")
             fetch_weights(self._weights.name, self._weights.file, report=None, **self._weights.source)

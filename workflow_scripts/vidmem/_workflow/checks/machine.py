@@ -1,26 +1,17 @@
-"""Whether this machine can run the due jobs: its packages, its GPUs, and the place of the results."""
+"""Whether this machine can run the due jobs: its packages and its GPUs."""
 
 from __future__ import annotations
 
 import sys
-from pathlib import Path
 
 from ..._base.machine.gpu_driver import gpu_memory, visible_gpus
-from ..._config.audit import MODEL_RULES, Audit
+from ..._config.audit import MODEL_RULES
 from ...errors import VidmemError
 from ..run.context import Run
 from ..run.rule_groups import FOOTAGE_READING
 from ..snakemake_internals.directives import UNMET_NEED, refusal, refusing
 from .models import models_of
 from .unmet import Errors
-
-
-def check_folder(audit: Audit) -> None:
-    """Stop if a file stands where the folder of the results must be. Snakemake itself would end in a traceback."""
-    for folder in (Path("results"), Path(audit.root)):
-        if folder.is_file():
-            error = VidmemError("a folder for results", "a file", str(folder), "move it, or change config key run")
-            raise refusal("The results cannot be written.", error)
 
 
 def check_installed(run: Run) -> None:

@@ -9,18 +9,19 @@ from functools import partial
 from pathlib import Path
 
 from ..._config.audit import FLOW_FOLLOWS
-from ..checks.machine import check_folder, check_gpus, check_installed
+from ..checks.machine import check_gpus, check_installed
 from ..checks.models import show_loading
 from ..checks.needs import check_needs
 from ..checks.settings import check_index, check_name_pattern, check_sources, check_targets, show_inventory, show_reading
 from ..outdated_verdict import remove_outdated
 from ..reruns.contents import InputContents
+from ..reruns.costly_results import check_costly_results, note_costly_jobs
 from ..reruns.finished import has_other_parameters
 from ..reruns.safeguards import check_job_arrays, check_plan, sees_outdated_results, warn_of_unchecked_plan
 from ..reruns.stored_results import prepare_results, record_plan
 from ..run.context import Run
 from ..run.outcome import check_outcome, exit_with_answer, why_verdict_is_empty
-from ..snakemake_internals.directives import called_by_snakefile
+from ..snakemake_internals.directives import UNWRITABLE, called_by_snakefile, refusing
 from ..snakemake_internals.patches.copied_results import date_copied_results
 from ..snakemake_internals.patches.finished_jobs import keep_finished_jobs
 from ..snakemake_internals.patches.folder_lock import replace_folder_lock
@@ -59,7 +60,6 @@ class Hooks:
         run.patches.apply(rename_rule_settings)
         if run.invocation.is_main_process:
             check_index(run.config["search"])
-            check_folder(run.audit)
             run.patches.apply(log_answers, partial(answer_after, run), partial(answer_without_jobs, run))
             run.patches.apply(add_plan_hooks, self._patch_settings, self._patch_planning)
             warn_of_unchecked_plan(run)
@@ -70,6 +70,7 @@ class Hooks:
         self._locks.take()
         if self._run.invocation.executor != "touch":  # which runs no job
             self._check()
+            self._begin()
             prepare_results(self._run)
             record_plan(self._run)
             self._prepare_jobs()
@@ -119,7 +120,20 @@ class Hooks:
         check_sources(run)
         check_job_arrays(run)
         check_plan(run, self._contents)
+        check_costly_results(run)
         show_loading(run)
+
+    def _begin(self) -> None:
+        """Mark the folder as this run's, before anything is written into it."""
+        run = self._run
+        due = run.plan.due()
+        if any(self._locks.place_of(path) == run.audit.root for job in due for path in job.output):
+            with refusing(UNWRITABLE):
+                run.folder.begin()
+                note_costly_jobs(run)
+        elif any(self._locks.place_of(path) == run.audit.root for job in due for path in job.log):
+            with refusing(UNWRITABLE):
+                run.folder.note({})
 
     def _prepare_jobs(self) -> None:
         run = self._run
@@ -156,7 +170,9 @@ class Hooks:
         run.patches.apply(plan_by_content, self._contents.compare)
 
     def _on_start_of_module(self) -> None:
-        """The part of `on_start` without which no job can run on a cluster."""
+        """The part of `on_start` that protects stored results, and without which no job can run on a cluster."""
         if self._run.invocation.executor != "touch":
+            check_costly_results(self._run)
+            self._begin()
             record_plan(self._run)
         self._contents.note_planned()

@@ -14,9 +14,10 @@ from __future__ import annotations
 
 import atexit
 import contextlib
-from pathlib import Path
+import os
 
 from ..._base.machine.file_locks import hold_locks
+from ..._run.door import LOCKED, lock_of
 from ..run.context import Run
 from ..snakemake_internals.directives import refusing
 
@@ -39,16 +40,17 @@ class Locks:
         return next((place for place in self._places if f"{path}/".startswith(f"{place}/")), "")
 
     def take(self) -> contextlib.ExitStack:
-        """Lock the places that the run will write, unless it has done so. A preflight, which makes no file, locks none.
+        """Lock the places that the run will write, unless it or its command has. A preflight makes no file, and locks none.
 
         Returns:
             A context whose end releases the locks. Otherwise they are held until the process ends.
         """
         locks = contextlib.ExitStack()
         places = {self.place_of(path) for job in self._run.plan.due() for path in job.output} - {""} - self._held
+        places = {place for place in places if os.path.realpath(lock_of(place)) != os.environ.get(LOCKED)}
         if places and self._run.invocation.locks:
             with refusing("Directory cannot be locked: another run works in it."):
-                locks.enter_context(hold_locks({_lock_of(place): self._hint_of(place) for place in sorted(places)}))
+                locks.enter_context(hold_locks({lock_of(place): self._hint_of(place) for place in sorted(places)}))
             self._held.update(places)
             locks.callback(self._held.difference_update, places)
             atexit.register(locks.close)
@@ -57,14 +59,9 @@ class Locks:
     def remove(self) -> None:
         """Remove the lock files of this run's places, whoever holds them."""
         for place in self._places:
-            _lock_of(place).unlink(missing_ok=True)
+            lock_of(place).unlink(missing_ok=True)
 
     def _hint_of(self, place: str) -> str:
         """What to do if another run holds the lock of a place."""
         then = "wait for it, or end it" if place == self._run.audit.root else f"start again when {place} is there"
         return f"{then}; if that process is gone: {self._run.command()} --unlock"
-
-
-def _lock_of(place: str) -> Path:
-    """Path of a lock file. It lies beside the place, so that a copy of results has none."""
-    return Path(f"{place}.lock")

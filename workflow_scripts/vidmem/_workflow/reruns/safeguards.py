@@ -84,7 +84,7 @@ def check_plan(run: Run, contents: InputContents) -> None:
     comparison = contents.compare()
     outdated = {job for job in run.plan.jobs() if _is_outdated(run, job, comparison)}
     if overlooked := outdated - due:
-        hint = f"{how_to_turn_on()}; or add {as_typed(['--forcerun', *_names_of(run.plan, overlooked)])}"
+        hint = f"{how_to_turn_on()}; or add {as_typed(['--forcerun', *names_of(run.plan, overlooked)])}"
         error = VidmemError("results of today's files and settings", f"others of {_counted(overlooked)}", root, hint)
         raise refusal("Snakemake would keep results that are out of date.", error)
     if run.invocation.forces_all or os.environ.get(_REPEAT) == "yes":
@@ -153,7 +153,7 @@ def _counted(jobs: Iterable[Job]) -> str:
     return ", ".join(f"{name} ({count})" for name, count in sorted(counts.items()))
 
 
-def _names_of(plan: Plan, jobs: Collection[Job]) -> list[str]:
+def names_of(plan: Plan, jobs: Collection[Job]) -> list[str]:
     """Names for --forcerun that select just these jobs: a rule if all its jobs are meant, and otherwise an output of each."""
     partly_meant = {job.rule_name for job in plan.jobs() if job not in jobs}
     return sorted({str(job.output[0]) if job.rule_name in partly_meant else job.rule_name for job in jobs})

@@ -25,13 +25,14 @@ from ..._config.typed_settings import type_settings
 from ..._listing.listing_files import KEPT_LISTS
 from ..._models.families.records import family_pipelines, official_call
 from ..._models.trainer_outputs import loose_notices, place_trainings
+from ..._run.door import LOCKED, NAME_OPTION, RESULTS, RunFolder, left_out_runs
 from ...errors import VidmemError
 from ..setup import sides
 from ..setup.user_edits import edits_of
 from ..sizing.gpus import NO_GPUS, spread
 from ..sizing.requests import GPU_KEYS
 from ..sizing.sharding import shard_audit
-from ..snakemake_internals.directives import refusing
+from ..snakemake_internals.directives import UNWRITABLE, refusing
 from ..snakemake_internals.invocation import Invocation
 from .job_sizes import gpus_of_run
 
@@ -92,8 +93,8 @@ def tell(lines: Iterable[str]) -> None:
         print(line, file=sys.stderr)
 
 
-def settle_config(config: Config, invocation: Invocation, home: Path) -> StartNotes:
-    """Check a configuration, and fill in its paths, defaults and shards, in place.
+def settle_config(config: Config, invocation: Invocation, home: Path) -> tuple[RunFolder, StartNotes]:
+    """Check a configuration, open its run, and fill in its paths, defaults and shards, in place.
 
     Raises:
         VidmemError: it is empty, or has a wrong key or value.
@@ -123,9 +124,11 @@ def settle_config(config: Config, invocation: Invocation, home: Path) -> StartNo
         notes.tell_once([*notices, *trainings.notices])
 
     completed = complete_config(config, schema, families, official_call)
-    os.environ[KEPT_LISTS] = os.path.abspath(f"results/{completed['run']}/lists")
+    with refusing(UNWRITABLE):
+        folder = _open_run(completed, is_main)
+    os.environ[KEPT_LISTS] = os.path.abspath(folder.root / "lists")
     if is_main:
-        notes.tell_once(loose_notices(completed))
+        notes.tell_once([*loose_notices(completed), *left_out_runs(sides.paths_of(completed))])
         tell(preset_notices(completed, schema))  # at every start: the name of the preset promises other values
         tell(kept_protocol)  # likewise, because the file states other values
         if unmet := why_not_whole(completed):
@@ -146,7 +149,13 @@ def settle_config(config: Config, invocation: Invocation, home: Path) -> StartNo
     config.clear()
     config.update(completed)
     _export_cache(config.get("cache", {}))
-    return notes
+    return folder, notes
+
+
+def _open_run(config: Config, is_main: bool) -> RunFolder:
+    """The folder of a run. Raises VidmemError if it is not the run's own."""
+    other_name = NAME_OPTION if LOCKED in os.environ else "add --config run=NAME"
+    return RunFolder(RESULTS / config["run"], sides.paths_of(config), other_name, is_checked=not is_main)
 
 
 def _registered() -> tuple[dict[str, Any], dict[str, Any]]:

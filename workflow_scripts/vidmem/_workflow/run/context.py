@@ -16,6 +16,7 @@ from ..._compat.conversions import read_object
 from ..._config.audit import Audit
 from ..._config.first_look import BRIEF
 from ..._config.schema import Config
+from ..._run.door import RunFolder
 from ..plugin_recipes import recipes_with_plugins
 from ..snakemake_internals.directives import BAD_CONFIGURATION, called_by_snakefile, refusing
 from ..snakemake_internals.invocation import Invocation
@@ -36,6 +37,7 @@ class Run:
         home: the folder of our Snakefile, also where another workflow uses it as a module.
         config: the checked configuration, with all defaults.
         audit: the sets, shards and paths that follow from the configuration.
+        folder: results/<run>.
         recipes: costly rule -> the version of its code. Its jobs run again when that changes.
         notes: what this start found out while it read the configuration.
         known_weights: the answers of `chosen_weights` so far.
@@ -44,6 +46,7 @@ class Run:
     home: Path
     config: Config
     audit: Audit
+    folder: RunFolder
     recipes: dict[str, int | str]
     notes: StartNotes
     invocation: Invocation
@@ -134,6 +137,6 @@ def read_run(workflow: Any, config: Config, home: Path) -> Run:
         patches.apply(become_own_job)
     keep_freed_memory(os.environ)
     with refusing(BAD_CONFIGURATION):
-        notes = settle_config(config, invocation, home)
+        folder, notes = settle_config(config, invocation, home)
         recipes = recipes_with_plugins(config)
-    return Run(home, config, Audit(config), recipes, notes, invocation, plan, patches)
+    return Run(home, config, Audit(config), folder, recipes, notes, invocation, plan, patches)

@@ -27,11 +27,13 @@ from ..._datasets.layouts import LAYOUTS, is_still
 from ..._listing.folders.named_files import matching_paths
 from ..._listing.samples.first_frames import checked_folder
 from ..._listing.samples.listing import as_source
+from ..._run.door import NAME_OPTION, RESULTS, RunFolder
 from ...errors import VidmemError
 from .first_pass import first_pass_by_size, with_chosen_first_pass
 from .folder_options import OF_MODEL, READING, Parser, add_options
 from .given_paths import is_dataset, is_folder, is_list, no_set_error
 from .given_sets import GivenSet
+from .kept_options import OF_AUDIT, kept_values, name_kept, of_model
 from .path_words import with_joined_paths
 from .training_steps import sample_names_key
 from .user_edits import Key, check_written, edits_of, save_configuration, set_values
@@ -74,13 +76,16 @@ def write_audit(words: Sequence[str]) -> tuple[Path, list[str]]:
     parser = Parser("vidmem audit", allow_abbrev=False, add_help=False)
     add_options(parser)
     given, others = parser.parse_known_args(with_joined_paths(words))
-    return write_configuration(given, others), others
+    with run_of(given) as folder:
+        return write_configuration(given, others, folder), others
 
 
-def write_configuration(given: argparse.Namespace, others: Sequence[str]) -> Path:
-    """See write_audit. A stored audit keeps the keys that say how its folders are read."""
-    file, stored = stored_configuration(given)
-    save_configuration(file, configuration_of(given, others, file, stored))
+def write_configuration(given: argparse.Namespace, others: Sequence[str], folder: RunFolder) -> Path:
+    """See write_audit. `folder` is that of run_of. An option that is left out keeps its stored value."""
+    file, stored = stored_configuration(folder)
+    loading = [key for key in ("dtype", "offload") if getattr(given, key) is not None]
+    stated = [("models", name_of(label), key) for label in _loaded_labels(given) for key in loading]
+    save_configuration(folder, file, configuration_of(given, others, file, stored), stated)
     return file
 
 
@@ -96,8 +101,8 @@ def _loaded_labels(given: argparse.Namespace) -> list[str]:
     return ["-".join([Path(given.model.replace(".py:", "-")).resolve().name, *(Path(one).stem for one in given.adapter or ())])]
 
 
-def stored_configuration(given: argparse.Namespace) -> tuple[Path, _Keys]:
-    """The configuration file that some options stand for, and what it holds; {} if it is new. Errors: see write_audit."""
+def run_of(given: argparse.Namespace) -> RunFolder:
+    """The run that some options stand for. Errors: see write_audit and RunFolder."""
     _check_given(given)
     generated = given.generated or []
     labels = _sample_labels(generated)
@@ -110,7 +115,15 @@ def stored_configuration(given: argparse.Namespace) -> tuple[Path, _Keys]:
             "vidmem audit",
             "rename a folder, or write --generated NAME=PATH",
         )
-    file = Path("results", name_of(given.name or "-".join([*labels, *loaded])), "audit.yaml")
+    inputs = [one.path for one in (given.training, given.held_out, *generated) if one]
+    return RunFolder(RESULTS / name_of(given.name or "-".join([*labels, *loaded])), inputs)
+
+
+def stored_configuration(folder: RunFolder) -> tuple[Path, _Keys]:
+    """The configuration file of a run, and what it holds; {} if it is new. Raises VidmemError for a wrong edit."""
+    file = folder.root / "audit.yaml"
+    if (folder.root / "duplicates.yaml").exists() and not file.exists():
+        raise VidmemError("a new name for an audit", "results of vidmem duplicates", str(folder.root), NAME_OPTION)
     stored = (read_strictly(file) or {}) if file.is_file() else {}
     if edits_of(file):  # a wrong value gets its error before anything is computed from it
         check_written(stored, f"{file}, ")
@@ -122,7 +135,8 @@ def configuration_of(given: argparse.Namespace, others: Sequence[str], file: Pat
     generated = given.generated or []
     labels = _sample_labels(generated)
     former = {source["name"]: source for source in stored.get("corpora", {}).get("training", {}).get("sources", ())}
-    folders = {name: folder for name, folder in (("training", given.training), ("held-out", given.held_out)) if folder}
+    held_out = given.held_out or _stored_set(former.get("held-out"), file)
+    folders = {name: folder for name, folder in (("training", given.training), ("held-out", held_out)) if folder}
     sources = {name: reading_keys(folder, given, former.get(name, {}), name) for name, folder in folders.items()}
     known = stored.get("models", {})
     models = {
@@ -131,11 +145,9 @@ def configuration_of(given: argparse.Namespace, others: Sequence[str], file: Pat
     }
     settings = with_source_keys(file.parent.name, sources, models)
     for label in _loaded_labels(given):
-        from ..._base.machine.installed import require
-        from .saved_model import model_entry
-
-        require("--model")
-        settings["models"][name_of(label)] = {"label": _shown(label)} | model_entry(given, file.parent)
+        settings["models"][name_of(label)] = _loaded_model(given, label, file, known.get(name_of(label), {}))
+    options = _keeping_options(settings, known)
+    set_values(settings, kept_options := kept_values(options, given, stored, settings))
     asked = [word.partition("coverage=")[2] for word in others if word.removeprefix("--config=").startswith("coverage=")]
     settings = _follow_folders(settings, stored, asked[-1] if asked else "")
     set_values(settings, _lasting_edits(given, file, stored))
@@ -153,6 +165,9 @@ def configuration_of(given: argparse.Namespace, others: Sequence[str], file: Pat
         if has_results(file.parent):
             raise
         return configuration_of(given, others, file, {})
+    name_kept(kept_options, file)
+    if held_out and not given.held_out:
+        print(f"--held-out {held_out} of the last run still holds; delete its source in {file} to drop it.", file=sys.stderr)
     for name in map(name_of, labels):
         settings["models"][name] |= _first_frames(given, known.get(name, {}), file)
     if kept := _kept_keys(own, given):
@@ -166,6 +181,27 @@ def configuration_of(given: argparse.Namespace, others: Sequence[str], file: Pat
     return with_chosen_first_pass(settings, getattr(given, "first_pass", None), stored)
 
 
+def _stored_set(source: _Keys | None, file: Path) -> GivenSet | None:
+    """The set that a source of a stored configuration names; None without a source."""
+    return GivenSet(Path(relative(file.parent / source["path"])), tuple(source.get("only", ()))) if source else None
+
+
+def _loaded_model(given: argparse.Namespace, label: str, file: Path, former: _Keys) -> _Keys:
+    """The keys of the model after --model, with defaults for the options that are left out."""
+    from ..._base.machine.installed import require
+    from .saved_model import model_entry
+
+    require("--model")
+    return {"label": _shown(label)} | model_entry(given, file.parent, former.get("size"))
+
+
+def _keeping_options(settings: _Keys, known: _Keys) -> dict[Key, str]:
+    """The options that keep their stored values, by their keys. Those of another kind of pipeline would not fit."""
+    pipelines = {name: model["pipeline"] for name, model in settings["models"].items() if "pipeline" in model}
+    same = [name for name, pipeline in pipelines.items() if known.get(name, {}).get("pipeline") == pipeline]
+    return OF_AUDIT | {key: option for name in same for key, option in of_model(name).items()}
+
+
 def _lasting_edits(given: argparse.Namespace, file: Path, stored: _Keys) -> dict[Key, Any]:
     """The user's edits that this command keeps: those outside _OWN_KEYS, and those of its model that no option states."""
     edits = edits_of(file) if stored else {}
@@ -175,11 +211,11 @@ def _lasting_edits(given: argparse.Namespace, file: Path, stored: _Keys) -> dict
 
         stated = {"kind", "corpus", "path", "function", *stated_keys(given)}
         stated.update(("samples", "unconditional") if given.samples else (), ("prompts",) if given.prompts else ())
-        of_model = {key: value for key, value in edits.items() if key[:2] == ("models", name) and len(key) > 2}
-        adapters = of_model.get(("models", name, "adapters")) or ()
+        of_name = {key: value for key, value in edits.items() if key[:2] == ("models", name) and len(key) > 2}
+        adapters = of_name.get(("models", name, "adapters")) or ()
         if [one["path"] for one in adapters] != [placed(one, file.parent) for one in given.adapter or ()]:
             stated.add("adapters")  # an edit may give an adapter a scale, but --adapter says which there are
-        lasting |= {key: value for key, value in of_model.items() if key[2] not in stated}
+        lasting |= {key: value for key, value in of_name.items() if key[2] not in stated}
     return lasting
 
 
@@ -441,12 +477,12 @@ def _check_same(file: Path, stored: _Keys, settings: _Keys) -> None:
     """Raise VidmemError if the results of other folders would be overwritten."""
     if stored and (former := list(_folders(stored))) != list(_folders(settings)):
         told = ", ".join(os.path.normpath(file.parent / folder) for folder in former)
-        raise VidmemError("a new name for other folders", f"results of {told}", str(file.parent), "add --name NAME")
+        raise VidmemError("a new name for other folders", f"results of {told}", str(file.parent), NAME_OPTION)
     for before, now in zip(_sets(stored), _sets(settings)) if stored else ():
         files = [set(matching_paths(file.parent / keys["path"], keys.get("only", ()))) for keys in (before, now)]
         if all(files) and files[0].isdisjoint(files[1]):  # a set may grow or shrink, as a folder does
             told = os.path.normpath(min(files[0]))
-            raise VidmemError("a new name for other files", f"results of {told}", str(file.parent), "add --name NAME")
+            raise VidmemError("a new name for other files", f"results of {told}", str(file.parent), NAME_OPTION)
 
 
 def _sets(settings: _Keys) -> list[_Keys]:

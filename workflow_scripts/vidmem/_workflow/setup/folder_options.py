@@ -137,6 +137,8 @@ OF_MODEL: dict[str, dict[str, Any]] = {
 }  # fmt: skip
 """Options for a model -> their arguments. `audit` takes all, and `invert` all but those of PROMPTING."""
 PROMPTING = ("prompts", "samples")
+HELD_OUT = 0.1
+"""The fraction that a new split holds out, unless the user states another."""
 
 
 def _add_sources(parser: argparse._ActionsContainer) -> None:
@@ -233,16 +235,14 @@ def add_duplicate_options(parser: argparse.ArgumentParser, splits: bool) -> None
             "--held-out",
             dest="share",
             type=_SHARE,
-            default=0.1,
             metavar="SHARE",
-            help="fraction of the items to hold out; default: %(default)s",
+            help=f"fraction of the items to hold out; default: {HELD_OUT}",
         )
         parser.add_argument(
             "--seed",
             type=_shaped(r"\d+", "a whole number", int),
-            default=0,
             metavar="N",
-            help="seed of the random choice; default: %(default)s",
+            help="seed of the random choice; default: 0",
         )
         parser.add_argument(
             "--scenes",

@@ -39,8 +39,11 @@ def stated_keys(given: argparse.Namespace) -> dict[str, Any]:
     return {key: value for key, value in keys.items() if value is not None}
 
 
-def model_entry(given: argparse.Namespace, results: Path) -> dict[str, Any]:
+def model_entry(given: argparse.Namespace, results: Path, size: list[int] | None = None) -> dict[str, Any]:
     """Keys of the model of --model and of OF_MODEL, with paths relative to `results`. No weights are downloaded.
+
+    Args:
+        size: [height, width] for a model that states none, if --size does not.
 
     Raises:
         VidmemError: no saved pipeline, or one that does not state its size.
@@ -53,6 +56,7 @@ def model_entry(given: argparse.Namespace, results: Path) -> dict[str, Any]:
         pipeline, call, found = _of_files(given.model)
         found["path"] = placed(given.model, results)
     found |= stated_keys(given)
+    found["size"] = found["size"] or size
     if not found["size"]:
         raise VidmemError("a model that states the size of its samples", pipeline, given.model, "add --size HEIGHTxWIDTH")
     found["first_frame"] = first_frame_of(pipeline, call)

@@ -59,6 +59,13 @@ def _entries(config: Config) -> Iterator[tuple[str, str, Config]]:
     yield from ((name, model["corpus"], model) for name, model in config["models"].items() if model["kind"] == "files")
 
 
+def paths_of(config: Config) -> list[str]:
+    """The folders and files that a completed configuration reads as real data, as samples, or as their first frames."""
+    sources = [source for about in config["corpora"].values() for source in about["sources"] if not source["repository"]]
+    models = [model for model in config["models"].values() if model["kind"] == "files"]
+    return [path for keys in (*sources, *models) for key in ("path", "first_frames") if (path := keys.get(key))]
+
+
 class _Side:
     """The files of a source, or of a model whose samples were generated elsewhere."""
 

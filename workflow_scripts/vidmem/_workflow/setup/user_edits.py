@@ -2,36 +2,29 @@
 
 Special cases:
     * A repeated command replaces an edit of `audit.yaml` if an option states the same key, or if the key follows from the
-      folders. It names each edit that it keeps or replaces, and drops comments.
-    * An option for the model that you do not repeat returns to its default, and the command says that it replaces the samples.
-      Only the number format stays, once there are samples.
+      folders. It names each edit that it keeps or replaces. If it changes the file, it drops the comments.
 """
 
 from __future__ import annotations
 
 import json
 import sys
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
 import yaml
 
 from ..._base.code_location import workflow_folder
+from ..._base.run_marks import WRITTEN
 from ..._config.completion import check_schema
 from ..._config.schema import Config, load_schema
 from ..._config.strict_yaml import read_strictly
+from ..._run.door import RunFolder
 from ...errors import VidmemError
 
-WRITTEN = ".written.yaml"
 Key = tuple[str, ...]
 """A key with those above it, such as ('models', 'mine', 'guidance')."""
-_WITHOUT_EFFECT = ("label", "offload")
-"""Keys of a model on which no sample depends."""
-_REPLACING = (
-    "Stored samples that depend on this will be replaced by new ones. "
-    "To keep them, press Ctrl-C now, and state the former values or add --name NAME."
-)
 
 
 def has_samples(results: Path, model: str) -> bool:
@@ -64,28 +57,31 @@ def set_values(settings: Config, values: Mapping[Key, Any]) -> None:
         inner[name] = value
 
 
-def save_configuration(file: Path, settings: Config) -> None:
-    """Write a configuration. Name the user's edits that it keeps, and each value that it replaces and that may be one."""
+def save_configuration(folder: RunFolder, file: Path, settings: Config, stated: Collection[Key] = ()) -> None:
+    """Write a configuration into its run. Name the user's edits that it keeps, and each value that it replaces and may be one.
+
+    Args:
+        stated: keys of options that are to last as edits do. The command chooses such a key itself where nobody states it.
+
+    Raises:
+        VidmemError: see RunFolder.save_settings.
+    """
     stored = _read(file)
     written = _read(file.with_name(WRITTEN))
     new = flat_values(settings)
     kept = {key: value for key, value in edits_of(file).items() if key in new and new[key] == value}
-    if kept:
-        told = ", ".join(f"{'.'.join(key)}: {_shown(kept, key)}" for key in kept)
+    own: Config = {}
+    set_values(own, {key: value for key, value in new.items() if key not in kept and key not in stated})
+    set_values(own, {key: written[key] for key in kept if key in written})  # so that a value which is set back is no edit
+    files = {file: settings, file.with_name(WRITTEN): own}
+    changed = {path: keys for path, keys in files.items() if flat_values(keys) != _read(path)}
+    folder.save_settings({path: yaml.safe_dump(keys, sort_keys=False) for path, keys in changed.items()})
+    if told := ", ".join(f"{'.'.join(key)}: {_shown(kept, key)}" for key in kept if key not in stated):
         print(f"Your edits of {file} still hold: {told}. Delete them there to undo them.", file=sys.stderr)
     # Whoever set a key of a model that generates here, another value may cost its samples.
     of_models = [key for key in stored | new if stored.get((*key[:2], "kind")) == new.get((*key[:2], "kind")) == "diffusers"]
     deleted = [key for key in written if key not in stored] if stored else []
     _name_replaced(file, [*_changed(stored, written), *deleted, *of_models], stored, new)
-    outdated = {key[1] for key in of_models if key[2] not in _WITHOUT_EFFECT and stored.get(key) != new.get(key)}
-    if any(has_samples(file.parent, name) for name in outdated):
-        print(_REPLACING, file=sys.stderr)
-    own: Config = {}
-    set_values(own, {key: value for key, value in new.items() if key not in kept})
-    set_values(own, {key: written[key] for key in kept if key in written})  # so that a value which is set back is no edit
-    file.parent.mkdir(parents=True, exist_ok=True)
-    file.write_text(yaml.safe_dump(settings, sort_keys=False), encoding="utf-8")
-    file.with_name(WRITTEN).write_text(yaml.safe_dump(own, sort_keys=False), encoding="utf-8")
 
 
 def _name_replaced(file: Path, keys: Iterable[Key], stored: Mapping[Key, Any], new: Mapping[Key, Any]) -> None:

@@ -18,6 +18,7 @@ from typing import NamedTuple
 from ..._base.identity import hash_text
 from ..._base.lists.list_files import open_list
 from ..._base.machine.faults import raise_if_machine_fault
+from ..._base.run_marks import is_run
 from ..._config.schema import Config
 from ..._datasets.formats.published_layouts import LISTS, list_parts
 from ..._datasets.items.guesses import spread
@@ -248,7 +249,7 @@ def _files_below(path: str) -> Iterator[str]:
         yield path
     entered = set()
     for folder, folders, files in os.walk(path, followlinks=True):
-        if (real := os.path.realpath(folder)) in entered:
+        if (real := os.path.realpath(folder)) in entered or is_run(Path(folder), [*folders, *files]):
             folders.clear()
             continue
         entered.add(real)

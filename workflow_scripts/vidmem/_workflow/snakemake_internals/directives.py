@@ -12,6 +12,7 @@ from snakemake.exceptions import WorkflowError
 from ...errors import VidmemError
 
 BAD_CONFIGURATION = "The configuration does not hold."
+UNWRITABLE = "The results cannot be written."
 UNMET_NEED = "What the run needs is not there."
 
 Arguments = ParamSpec("Arguments")

@@ -13,10 +13,10 @@ from .names import Names
 from .versions import require
 
 READS: Names = {
-    "snakemake.workflow:Workflow": ["dag"],
+    "snakemake.workflow:Workflow": ["async_run(self, coro)", "dag"],
     "snakemake.dag:DAG": ["jobs"],
     "snakemake.jobs:Job": ["params", "wildcards"],
-    "snakemake.persistence:PersistenceBase": ["params(...)", "params_changed(...)"],
+    "snakemake.persistence:PersistenceBase": ["async incomplete(self, job)", "params(...)", "params_changed(...)"],
 }
 
 
@@ -81,6 +81,10 @@ class Plan:
     def has_run(self, job: Job) -> bool:
         """Whether this run has finished a job."""
         return self._workflow.dag.finished(job.original)
+
+    def is_incomplete(self, job: Job) -> bool:
+        """Whether a job has outputs from a run that was killed before it had recorded the job's end."""
+        return bool(self._workflow.async_run(self._workflow.persistence.incomplete(job.original)))
 
     def producers(self, job: Job) -> list[Job]:
         """The jobs that make the inputs of a job."""

@@ -1,0 +1,50 @@
+"""Tell the folder of a run from a folder of the user. Standard library only."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Collection
+from contextlib import suppress
+from pathlib import Path
+
+MARK = ".vidmem-run.json"
+"""The file by which a folder is known as that of a run."""
+SETTINGS = ("audit.yaml", "duplicates.yaml")
+"""The configurations that the command writes into the folder of a run."""
+WRITTEN = ".written.yaml"
+"""The copy of such a configuration without the user's edits."""
+_SIGNS = (
+    (WRITTEN,),
+    ("data/corpus-*/*.clips.parquet",),
+    ("data/generated-*/*.clips.parquet",),
+    ("sharding.json", "logs/*/*.log"),
+    ("models/*.json", "logs/fetch_model"),
+    ("corpora/*.json", "logs/fetch_corpus"),
+    ("preflight.json", "logs/preflight.log"),
+    ("estimate.json", "logs/estimate.log"),
+    ("part.csv", "logs/part.log"),
+    ("trial.json", "logs/trial.log"),
+    ("lists/*/????????????*/*.jsonl",),
+    ("invmm.json", "invmm.csv"),
+    ("weights.json", "loading.json"),
+    ("weights.json", "inversions"),
+)
+"""Patterns of files that only a run has together. They are for a run without MARK: one of an earlier release, a copy without
+hidden files, or the lists that a dry run keeps."""
+
+
+def is_run(folder: Path, names: Collection[str]) -> bool:
+    """Whether a folder is that of a run of vidmem. `names` are those of its entries, which rule out most folders at no cost."""
+    if MARK in names:
+        return True
+    possible = (sign for sign in _SIGNS if all(pattern.partition("/")[0] in names for pattern in sign))
+    if any(all(any(folder.glob(pattern)) for pattern in sign) for sign in possible):
+        return True
+    return folder.parent.name == "results" and any(_names_its_folder(folder / name) for name in SETTINGS if name in names)
+
+
+def _names_its_folder(configuration: Path) -> bool:
+    """Whether a configuration begins as those of the command do."""
+    with suppress(OSError), open(configuration, "rb") as file:
+        return file.readline(100).rstrip() == b"run: " + os.fsencode(configuration.parent.name)
+    return False
