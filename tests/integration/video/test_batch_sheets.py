@@ -18,6 +18,7 @@ from vidmem._compat.older_audits import with_other_reading, without_new_doubts
 from vidmem._datasets.reading import Wanted, read_items
 from vidmem._tools.follow.arrivals import Snapshot
 from vidmem._tools.follow.configuration import Configuration
+from vidmem._workflow.setup.folder_audit import run_of
 from vidmem._workflow.setup.folder_options import Parser, add_options
 
 EVENTS = "samples/events.out.tfevents.1767268800.node.1.0"
@@ -141,7 +142,10 @@ def test_a_followed_audit_cuts_a_sheet_that_comes_after_single_samples(tmp_path,
     parser = Parser("vidmem audit")
     add_options(parser)
     parser.set_defaults(weights=None)
-    followed = Configuration(parser.parse_args(["--training", "training", "--generated", "samples"]))
+    given = parser.parse_args(["--training", "training", "--generated", "samples"])
+    folder = run_of(given)
+    folder.needs_lock = False
+    followed = Configuration(given, folder)
 
     def samples():
         snapshot = Snapshot(dict.fromkeys(Path(followed.model[1]["path"]).iterdir(), (1,)))

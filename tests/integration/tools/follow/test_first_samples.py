@@ -10,6 +10,7 @@ from vidmem._cli.arguments import parse
 from vidmem._tools.follow.arrivals import Arrivals
 from vidmem._tools.follow.loop import Follower
 from vidmem._tools.follow.stopping import Stop
+from vidmem._workflow.setup.folder_audit import run_of
 from vidmem.errors import VidmemError
 
 
@@ -22,10 +23,12 @@ def _folders(tmp_path, monkeypatch):
 
 
 def take(options, is_last=False):
-    follower = Follower(parse(f"audit --follow --training clips --generated samples {options}".split()), 1, Stop())
-    follower._arrivals = Arrivals(follower._folder, clock=iter(range(100)).__next__)
-    follower._arrivals.look()
-    return follower._take(follower._arrivals.look(), is_last)
+    given = parse(f"audit --follow --training clips --generated samples {options}".split())
+    with run_of(given) as folder:
+        follower = Follower(given, folder, 1, Stop())
+        follower._arrivals = Arrivals(follower._folder, clock=iter(range(100)).__next__)
+        follower._arrivals.look()
+        return follower._take(follower._arrivals.look(), is_last)
 
 
 def test_a_pattern_that_matches_no_sample_is_refused():

@@ -14,7 +14,7 @@ from vidmem._config.completion import complete_config
 from vidmem._datasets.arrays.listed_stacks import read_stack
 from vidmem._listing.whole_file import file_items, read_file
 from vidmem._video.images import Look
-from vidmem._workflow.setup.folder_audit import write_configuration
+from vidmem._workflow.setup.folder_audit import run_of, write_configuration
 from vidmem._workflow.setup.inventory import inventory
 
 IMAGES = np.stack([view(number, 32, 32) for number in range(6)])
@@ -30,7 +30,9 @@ def test_each_side_has_its_levels_and_the_inventory_prints_them(schema):
     np.save("t.npy", STANDARDIZED)
     np.save("m.npy", IMAGES / 63.75 - 2)
     words = "audit --training t.npy --generated m.npy --training-levels mean=.5,std=.125 --generated-levels -2,2"
-    settings = yaml.safe_load(write_configuration(parse(words.split()), []).read_text())
+    given = parse(words.split())
+    with run_of(given) as folder:
+        settings = yaml.safe_load(write_configuration(given, [], folder).read_text())
     for keys in (*settings["corpora"]["training"]["sources"], *settings["models"].values()):
         keys["path"] = Path(keys["path"]).name
     printed = " ".join(inventory(complete_config(settings, schema)))
