@@ -149,3 +149,11 @@ def test_the_workflow_takes_no_folder_of_the_user(project, run):
     ended = run(folder, "--cores", "1", "--configfile", "tests/config/smoke.yaml", check=False)
     assert_states(ended.text, "cannot be written", "results/smoke/report.html", "--config run=NAME")
     assert [path.name for path in (folder / "results/smoke").iterdir()] == ["report.html"]
+
+
+@pytest.mark.slow
+def test_a_run_inside_its_training_data_finds_nothing_new_there(generated):
+    words = ("content", "--training", ".", "--model", "../model", "--cores", "2", "--samples", "1", "--steps", "2")
+    assert command(generated / "clips", *words).returncode == 0
+    again = command(generated / "clips", *words)
+    assert (again.returncode, "Nothing to be done" in again.text) == (0, True), again.text

@@ -76,9 +76,10 @@ def test_an_input_in_the_folder_of_its_run_is_refused_even_before_it_exists(path
 
 def test_no_listing_enters_a_run():
     RunFolder(ROOT).note({})
-    put("a.png", "results/mine/b.png", ROOT / "figures/pair.png")
+    mine = ["a.png", "results/mine/b.png", "weights/mine.pt"]
+    put(*mine, ROOT / "figures/pair.png", "results/exp1.lock", "results/weights/sscd_int8", ".snakemake/log/a.log")
     Path("results/Alias").symlink_to(ROOT.name)
-    assert [entry.path.as_posix() for entry in walk_folder(Path())] == ["a.png", "results/mine/b.png"]
+    assert [entry.path.as_posix() for entry in walk_folder(Path())] == mine
     assert [entry.path.name for entry in walk_folder(ROOT / "figures")] == ["pair.png"]  # somebody has asked for these
     refused(lambda: list(walk_folder(ROOT)), "results of a run", str(ROOT))
     assert len(left_out_runs([".", "results", "results/mine", "train"])) == 2

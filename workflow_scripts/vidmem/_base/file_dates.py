@@ -14,9 +14,10 @@ SKEW_S = 300.0
 """Seconds by which a result may be dated ahead before it gets the present date. A file server has a clock of its own."""
 
 
-def whole_files(folders: Iterable[Path]) -> list[Path]:
-    """Files below the folders, without temporary ones: audits share their weights, and another may rename these at any time."""
-    return [path for folder in folders for path in folder.rglob("*") if path.suffix != ".tmp" and path.is_file()]
+def whole_files(places: Iterable[Path]) -> list[Path]:
+    """The files at and below some paths, without temporary ones: another process may rename these at any time."""
+    paths = (path for place in places for path in (place, *place.rglob("*")))
+    return [path for path in paths if path.suffix != ".tmp" and path.is_file()]
 
 
 def redate(folders: Iterable[Path], now: float) -> list[Path]:
@@ -25,7 +26,7 @@ def redate(folders: Iterable[Path], now: float) -> list[Path]:
     Otherwise a file that is made from them would look older than they are. Every run would make it again until that date.
 
     Args:
-        folders: folders of results.
+        folders: folders of results, or single files.
         now: present time, seconds since 1970.
 
     Returns:

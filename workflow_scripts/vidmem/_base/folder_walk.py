@@ -15,7 +15,7 @@ from typing import NamedTuple
 from ..errors import VidmemError
 from .file_faults import cause_of
 from .machine.faults import raise_if_machine_fault, suppress_file_faults
-from .run_marks import is_run
+from .run_marks import is_beside_runs, is_run
 
 ATTRIBUTES = "._"
 """How the names of files begin that macOS writes beside others where a disk cannot keep their attributes."""
@@ -65,7 +65,7 @@ def walk_folder(root: Path) -> Iterator[Entry]:
     """Yield the files below a folder, sorted by the parts of their paths, and what could not be entered.
 
     Links to folders are followed, but no folder is entered twice. Its files come under its own path if that lies below the
-    root, else under the path of the first link. The folders of vidmem's runs are left out, so that no output becomes an input.
+    root, else under the path of the first link. What runs have written is left out, so that no output becomes an input.
 
     Raises:
         VidmemError: the root itself is the folder of a run.
@@ -87,7 +87,7 @@ def walk_folder(root: Path) -> Iterator[Entry]:
                     hint = "move your own files out of it, or name them by a pattern such as 'FOLDER/*.png'"
                     raise VidmemError("a folder of videos or images", "the results of a run of vidmem", str(root), hint)
                 continue
-            for inner in entries:
+            for inner in (one for one in entries if not is_beside_runs(one.path)):
                 (found if not inner.folder else links if inner.linked else waiting).append(inner)
         roots += sorted(links, key=lambda link: link.path.parts)
     yield from sorted(found, key=lambda entry: entry.path.parts)

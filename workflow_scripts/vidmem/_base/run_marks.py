@@ -1,4 +1,4 @@
-"""Tell the folder of a run from a folder of the user. Standard library only."""
+"""Tell what runs have written from the files of the user. Standard library only."""
 
 from __future__ import annotations
 
@@ -41,6 +41,12 @@ def is_run(folder: Path, names: Collection[str]) -> bool:
     if any(all(any(folder.glob(pattern)) for pattern in sign) for sign in possible):
         return True
     return folder.parent.name == "results" and any(_names_its_folder(folder / name) for name in SETTINGS if name in names)
+
+
+def is_beside_runs(path: Path) -> bool:
+    """Whether runs have put a file or a folder outside their own: a lock, weights, or Snakemake's records."""
+    is_in_results = (path.name == "weights" or path.name.endswith(".lock")) and path.parent.name == "results"
+    return is_in_results or path.name == ".snakemake"
 
 
 def _names_its_folder(configuration: Path) -> bool:

@@ -8,9 +8,9 @@ Special cases:
       `pipeline` names its class. Paths in the file start at the folder where the command runs.
     * The file runs in each job that needs the model, so the jobs of a cluster need its packages. `--model` also runs it once
       at the start, to learn its size.
-    * An audit generates again when the file, a module beside it, or a file that they name by a plain string has changed. It
-      cannot see a computed path: add `--forcerun generate_clips invert_images probe_model` after such weights change. `vidmem
-      invert` hashes the loaded weights themselves.
+    * An audit sees that its samples are outdated when the file, a module beside it, or a file that they name by a plain string
+      has changed. It cannot see a computed path: add `--forcerun generate_clips invert_images probe_model` after such weights
+      change. `vidmem invert` hashes the loaded weights themselves.
 """
 
 from __future__ import annotations

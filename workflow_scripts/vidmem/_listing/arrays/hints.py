@@ -78,8 +78,6 @@ def suggests_other_data(name: str) -> bool:
     >>> [suggests_other_data(name) for name in ("optimizer.bin", "cat.safetensors", "samples_ema.pth", "out.pt")]
     [True, True, False, False]
     """
-    if "results/weights/" in name:  # our own, if a command was run inside the set
-        return True
     if CACHE_FOLDER.search(name) or WEIGHT_SHARD.search(name) or NUMBERED_CHECKPOINT.search(name):
         return True
     words = file_words(name)

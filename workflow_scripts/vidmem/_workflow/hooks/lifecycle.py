@@ -165,7 +165,7 @@ class Hooks:
         run = self._run
         run.patches.apply(replace_folder_lock, self._locks.place_of, self._locks.take, self._locks.remove)
         run.patches.apply(keep_finished_jobs, partial(has_other_parameters, run))
-        run.patches.apply(date_copied_results, run.audit.root)
+        run.patches.apply(date_copied_results, run.audit.root, run.weight_files())
         self._contents.forget_comparison()
         run.patches.apply(plan_by_content, self._contents.compare)
 

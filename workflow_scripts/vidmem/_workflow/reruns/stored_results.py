@@ -35,7 +35,7 @@ def prepare_results(run: Run) -> None:
     with refusing("The results of an earlier run do not hold."):
         check_recipes(expected, run.command("all"))
     _take_over(run, kept)
-    redated = redate([Path(run.audit.root), Path("results/weights")], now)
+    redated = redate([Path(run.audit.root), *run.weight_files()], now)
     tell(f"Its date lay in the future, is now: {path}" for path in redated)
     outdate(path for job in due for path in job.output)
     for job in due:

@@ -91,6 +91,10 @@ class Run:
         usual = f"results/weights/{name}"
         return next((path for path in read_object(self.contents_file) if path.startswith(f"{usual}-")), usual)
 
+    def weight_files(self) -> list[Path]:
+        """The weights that this run takes. Their folder may hold files of the user, too."""
+        return [Path(self.weights_of(name)) for name in self.audit.all_weights]
+
     def command(self, cores: str = "1") -> str:
         """Command line that calls the workflow for the results of this run, from the folder where it was started.
 

@@ -33,7 +33,7 @@ def idle_gpu_notices(audit: Audit, gpus: Gpus) -> list[str]:
     if jobs >= gpus.number or (wanted := shards_for_models(audit, gpus)) <= jobs:
         return []
     reason = f"Models run on only {jobs} of {gpus.number} GPUs, because the shards of this run are stated or stored."
-    return [f"{reason} The key sample_shards: {wanted} would use more, but generates stored samples again."]
+    return [f"{reason} The key sample_shards: {wanted} would use more, but stored samples must then be generated again."]
 
 
 def shards_for(seconds: float, items: float, gpus: Gpus) -> int:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
@@ -16,11 +17,11 @@ COPIED_S = 0.2
 
 
 @patch(uses={"snakemake.io": ["IOFile(file, rule)"]}, without="Copy results with their dates, as `cp -a` does.")
-def date_copied_results(workflow: Any, root: str) -> None:
-    """Give one date to the weights and to the files below `root`, if they were made elsewhere and have lost their dates."""
+def date_copied_results(workflow: Any, root: str, weights: Iterable[Path]) -> None:
+    """Give one date to some `weights` and to the files below `root`, if they were made elsewhere and have lost their dates."""
     if not _are_copied(Plan(workflow), root):
         return
-    states = [(path, path.stat()) for path in whole_files([Path(root), Path("results/weights")])]
+    states = [(path, path.stat()) for path in whole_files([Path(root), *weights])]
     oldest = min(state.st_mtime_ns for _, state in states if state.st_mtime > LONG_AGO_S)
     for path, state in states:
         if abs(state.st_ctime - state.st_mtime) < COPIED_S:
