@@ -1,6 +1,7 @@
 """A feature cache that a release filled has frames of the user's videos. The first use of today's code deletes them."""
 
 import sqlite3
+import sys
 from contextlib import closing, suppress
 from pathlib import Path
 
@@ -11,6 +12,7 @@ from filelock import FileLock
 import vidmem
 from museum.make import MUSEUM, releases_in, unpack
 from sweeps import slow_except
+from vidmem._cli.command import main
 from vidmem._compat.old_caches import remove_old_frames
 
 COLUMNS = ["kind", "generated_file", "training_file", "score", "flagged", "verified", "grade"]
@@ -47,6 +49,14 @@ def home(tmp_path, monkeypatch):
 
 def files_in(folder):
     return {path.relative_to(folder).as_posix() for path in folder.rglob("*") if path.is_file()}
+
+
+@pytest.mark.parametrize("words", [["cache"], ["init"], ["--version"], ["find", "no-such-file.mp4"]])
+def test_any_command_deletes_them_even_if_the_cache_is_off(home, tmp_path, monkeypatch, words):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(sys, "argv", ["vidmem", *words])
+    main()
+    assert files_in(home) == {"sscd_int8"}
 
 
 @pytest.mark.parametrize(("call", "arguments"), [("load_results", ["nothing"]), ("invert", ["nothing", "nothing"])])

@@ -20,6 +20,7 @@ from vidmem._audit import steps
 from vidmem._base.cache import _unpacked
 from vidmem._cli.command import snakemake_call
 from vidmem._datasets.items import guesses
+from vidmem._run.door import RunFolder
 
 FAST = {"descriptors": "sscd-distilled-160", "progress": False}
 SECRET = "confidential"
@@ -143,20 +144,21 @@ def test_a_scan_that_stops_leaves_nothing_while_its_traceback_is_held(places, mo
     assert (leaks(places, frames), raised.type) == (set(), error)
 
 
-def test_guesses_are_stored_only_for_a_command_and_only_once_it_has_results(places, monkeypatch):
+def test_guesses_are_stored_only_with_a_run_that_has_begun(places, monkeypatch):
     def guess(kind):
         with guesses.Guesses(kind, places.data) as known:
             known.of("question", [places.data], lambda: SECRET)
-        return [file.parent.relative_to(places.data.parent).as_posix() for file in places.data.parent.rglob("*.json")]
+        return [file.parent.relative_to(places.data.parent).as_posix() for file in places.data.parent.rglob("of*.json")]
 
     monkeypatch.chdir(places.data)
     monkeypatch.setenv("XDG_CACHE_HOME", str(places.home))
     monkeypatch.setattr(guesses, "WORTH_S", -1)
     assert guess("of a call") == []
-    guesses.share_guesses()
+    guesses.share_guesses(places.data / "run")
+    (places.data / "run").mkdir()
     assert guess("of a command") == []
-    (places.data / "results").mkdir()
-    assert guess("of a command") == [f"{SECRET}/results/.guesses"]
+    RunFolder(places.data / "run").begin()
+    assert guess("of a command") == [f"{SECRET}/run/guesses"]
 
 
 def test_an_audit_leaves_only_features_and_no_decoded_frames_in_its_results(places, weights, run):
@@ -169,3 +171,4 @@ def test_an_audit_leaves_only_features_and_no_decoded_frames_in_its_results(plac
     run(places.data, *words)
     assert (places.data / "results/samples/report.html").is_file()
     assert leaks(places, frames) == set()
+    assert not [*places.data.rglob("*.sqlite")]

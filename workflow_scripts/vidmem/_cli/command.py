@@ -27,8 +27,10 @@ from .._base.code_location import workflow_folder
 from .._base.levels import SIDE_AXES, SIDE_OPTIONS, option_text
 from .._base.machine.faults import MachineError
 from .._base.machine.system import WINDOWS, as_typed, relative
+from .._compat.old_caches import remove_old_frames
 from .._config.first_look import BRIEF, TOLD_LOADING, VERBOSE, is_of_folders
 from .._config.strict_yaml import read_strictly
+from .._datasets.items.guesses import save_guesses
 from .._records.verdict import ModelVerdict, Verdict
 from .._run.door import RunFolder
 from .._tools.follow.stopping import Stop
@@ -67,6 +69,7 @@ def main() -> int:
     os.environ.setdefault("OPENBLAS_THREAD_TIMEOUT", "16")  # idle threads sleep after 2^16 cycles, and not after 2^28
     try:
         with ending_on_signals():
+            remove_old_frames()
             return _dispatch(parse(sys.argv[1:]))
     except VidmemError as error:
         print(error, file=sys.stderr)
@@ -100,6 +103,7 @@ def _call_snakemake(given: Namespace, call: Sequence[str], folder: RunFolder | N
     """Run Snakemake under the lock of a folder, if the command holds one. Return its exit status."""
     check_room()
     check_cache()
+    save_guesses()
     as_json, dry = getattr(given, "json", False), any(map(DRY_RUN.fullmatch, given.rest))
     shown = given.verbose or dry or any(map(_QUIET.fullmatch, given.rest))
     stream = sys.stderr if as_json else sys.stdout

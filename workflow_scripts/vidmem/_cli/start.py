@@ -6,6 +6,7 @@ import re
 from argparse import Namespace
 from contextlib import ExitStack
 
+from .._datasets.items.guesses import share_guesses
 from .._run.door import RunFolder
 
 DRY_RUN = re.compile(r"--dry(-?run)?|-[pkfFqt]*n\w*")
@@ -36,6 +37,7 @@ class Start(ExitStack):
             self.folder = self.enter_context(folder)
             self.callback(self._undo_unused_settings, folder)
             folder.needs_lock = self._locks
+            share_guesses(folder.root)
             if not self.only_plans:
                 folder.lock()
         return self.folder

@@ -19,6 +19,7 @@ from vidmem._datasets.formats.tars import list_tar
 from vidmem._datasets.items import guesses
 from vidmem._datasets.items.item import UNREAD
 from vidmem._listing.corpus import list_corpus
+from vidmem._run.door import RunFolder
 
 PACKED = {"tar": bytes, "tar.gz": gzip.compress, "tar.bz2": bz2.compress, "tar.xz": lzma.compress}
 KINDS = ("folder", "webdataset")
@@ -134,7 +135,8 @@ def test_a_tar_is_unpacked_once_whether_it_fits_the_limit_or_not(tmp_path, monke
     calls, unpacked = [], archives.unpacked
     monkeypatch.setattr(archives, "unpacked", lambda *given: calls.append(1) or unpacked(*given))
     monkeypatch.setattr(guesses, "WORTH_S", 0)
-    monkeypatch.setenv(guesses.FOLDER, str(tmp_path / ".guesses"))
+    monkeypatch.setenv(guesses.FOLDER, str(tmp_path / "run/guesses"))
+    RunFolder(tmp_path / "run").begin()
     (path := tmp_path / "a.tgz").write_bytes(gzip.compress(tar([0, 1])))
     for _ in range(3):
         assert "raise max_unpacked_gb" in listed(path, max_unpacked_gb=1e-6)["a.tgz"].problem

@@ -1,8 +1,8 @@
 """Guesses from the pixels of files, made once: every job lists a folder again. Standard library only.
 
 Special cases:
-    * The guesses have names and a few colours of your files. So commands keep them in `results/.guesses/`, which you may
-      delete, and Python calls keep them in memory.
+    * The guesses have names and a few colours of your files. So commands keep them in `results/<run>/guesses/`, which you
+      may delete, and Python calls keep them in memory.
 """
 
 from __future__ import annotations
@@ -18,6 +18,7 @@ from typing import Any, TypeVar
 from ..._base.code_digest import digest_packages
 from ..._base.identity import hash_text
 from ..._base.reasons import restored, storable
+from ..._base.run_marks import MARK
 from ..._video.files import state_of
 from .item import is_event_file
 
@@ -30,14 +31,16 @@ _KNOWN: dict[str, dict[str, Any]] = {}
 _UNSAVED: dict[Path, dict[str, Any]] = {}
 
 
-def share_guesses() -> None:
-    """Keep the guesses of this process, and of those that it starts, beside the runs of the working folder."""
-    os.environ[FOLDER] = os.path.abspath("results/.guesses")
+def share_guesses(run: Path) -> None:
+    """Keep the guesses of this process, and of those that it starts, in the folder of a run."""
+    os.environ[FOLDER] = os.path.abspath(run / "guesses")
 
 
 def save_guesses() -> None:
-    """Write the shared guesses that are new. They wait until results/ exists, because a refused start must not make it."""
+    """Write the shared guesses that are new. They wait until a start has marked their folder as that of a run."""
     for file, guesses in list(_UNSAVED.items()):
+        if not os.path.exists(file.parents[1] / MARK):
+            continue
         with suppress(OSError):
             file.parent.mkdir(exist_ok=True)
             written = file.with_suffix(f".{os.getpid()}")

@@ -8,7 +8,9 @@ import uuid
 from functools import partial
 from pathlib import Path
 
+from ..._base.run_scratch import remove_decoded
 from ..._config.audit import FLOW_FOLLOWS
+from ..._datasets.items.guesses import save_guesses
 from ..checks.machine import check_gpus, check_installed
 from ..checks.models import show_loading
 from ..checks.needs import check_needs
@@ -73,6 +75,7 @@ class Hooks:
             self._begin()
             prepare_results(self._run)
             record_plan(self._run)
+            save_guesses()
             self._prepare_jobs()
         self._contents.note_planned()
 
@@ -80,6 +83,7 @@ class Hooks:
     def on_success(self) -> None:
         """Print the answer, and end with its status."""
         self._end()
+        remove_decoded(Path(self._run.audit.root))
         warn_of_cache(self._run.plan)
         is_audited = any(job.rule_name == "write_verdict" for job in self._run.plan.jobs())
         remove_outdated(Path(self._run.audit.root))

@@ -12,6 +12,7 @@ from typing import Any
 
 from ..._base.machine.gpu_driver import visible_gpus
 from ..._compat.conversions import find_conversions, read_object
+from ..._compat.old_caches import remove_old_frames
 from ..._compat.paper_runs import keep_released_protocol, protocol_of
 from ..._compat.settings import section, translate
 from ..._config.completion import MOST_SAMPLE_SHARDS, complete_config, conversion_of, preset_notices
@@ -22,6 +23,7 @@ from ..._config.schema import Config, load_schema
 from ..._config.sharding import FITTED, MINIATURE, models_to_fit
 from ..._config.strict_yaml import read_strictly
 from ..._config.typed_settings import type_settings
+from ..._datasets.items.guesses import share_guesses
 from ..._listing.listing_files import KEPT_LISTS
 from ..._models.families.records import family_pipelines, official_call
 from ..._models.trainer_outputs import loose_notices, place_trainings
@@ -126,6 +128,7 @@ def settle_config(config: Config, invocation: Invocation, home: Path) -> tuple[R
     completed = complete_config(config, schema, families, official_call)
     with refusing(UNWRITABLE):
         folder = _open_run(completed, is_main)
+    share_guesses(folder.root)
     os.environ[KEPT_LISTS] = os.path.abspath(folder.root / "lists")
     if is_main:
         notes.tell_once([*loose_notices(completed), *left_out_runs(sides.paths_of(completed))])
@@ -149,6 +152,7 @@ def settle_config(config: Config, invocation: Invocation, home: Path) -> tuple[R
     config.clear()
     config.update(completed)
     _export_cache(config.get("cache", {}))
+    remove_old_frames()
     return folder, notes
 
 
