@@ -18,6 +18,7 @@ from long_videos import film, seconds, write
 from rough_flow import rough_flow
 from vidmem._audit import steps
 from vidmem._base.cache import _unpacked
+from vidmem._base.machine.file_locks import hold_locks
 from vidmem._cli.command import snakemake_call
 from vidmem._datasets.items import guesses
 from vidmem._run.door import RunFolder
@@ -172,3 +173,8 @@ def test_an_audit_leaves_only_features_and_no_decoded_frames_in_its_results(plac
     assert (places.data / "results/samples/report.html").is_file()
     assert leaks(places, frames) == set()
     assert not [*places.data.rglob("*.sqlite")]
+
+    (kept := places.data / "results/samples/decoded").mkdir()
+    with hold_locks({places.data / "results/samples.lock": ""}):  # as a running audit does
+        run(places.data, "preflight", *words)
+    assert kept.is_dir()

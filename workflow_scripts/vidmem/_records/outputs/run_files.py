@@ -53,7 +53,7 @@ STATE = Layout(
         "tiling and batch of generated samples, and with `gpus: all` the number of GPUs.",
         "logs/, benchmarks/": "The log of each job, and its time and memory.",
         "logs/<rule>/<job>.scans/": "How far the scans of an unfinished job have come.",
-        "extracted/, lists/, guesses/": "Caches for resuming, long lists and guesses about folders. They may be deleted between runs.",
+        "extracted/, lists/, guesses/": "Caches for resuming and for listing folders. They may be deleted between runs.",
         "decoded/": "[Frames that the jobs share](cache.md#frames). The folder is deleted when the run has succeeded.",
         "collection/<model>-<digits>.parquet": "What dataset inference has measured for each clip. It may be deleted.",
         "follow/, followed.json": "Working files of `--follow`, and the list of its outputs, which the workflow makes again.",

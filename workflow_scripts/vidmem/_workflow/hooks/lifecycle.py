@@ -83,7 +83,8 @@ class Hooks:
     def on_success(self) -> None:
         """Print the answer, and end with its status."""
         self._end()
-        remove_decoded(Path(self._run.audit.root))
+        if not self._locks.has_other_start():
+            remove_decoded(Path(self._run.audit.root))
         warn_of_cache(self._run.plan)
         is_audited = any(job.rule_name == "write_verdict" for job in self._run.plan.jobs())
         remove_outdated(Path(self._run.audit.root))

@@ -56,6 +56,12 @@ class Locks:
             atexit.register(locks.close)
         return locks
 
+    def has_other_start(self) -> bool:
+        """Whether another start may be working in the run's folder, as an audit may beside `estimate`."""
+        root = self._run.audit.root
+        is_ours = root in self._held or os.path.realpath(lock_of(root)) == os.environ.get(LOCKED)
+        return not is_ours and lock_of(root).exists()
+
     def remove(self) -> None:
         """Remove the lock files of this run's places, whoever holds them."""
         for place in self._places:
