@@ -73,10 +73,11 @@ def faults(release: str) -> dict[str, str]:
 
 UNKEPT_NAMES = {f"vidmem.{name}" for names in UNKEPT.values() for name in names}
 FOUND = {
+    "vidmem.split",
     "vidmem.detection.detectors.load_detector",
     *(f"vidmem.{module}.{name}" for module in ("lists", "base.list_files") for name in ("read_header", "read_list")),
 }
-"""Calls whose open default is now found in the file: it is the former one wherever the file has it."""
+"""Calls whose default now follows from the files. A stored file or split keeps the former one."""
 NAMESAKES = {
     ("region_sentence", "old_summary"),
     ("COLUMNS", "calibration"),

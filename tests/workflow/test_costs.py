@@ -23,6 +23,7 @@ def test_an_estimate_before_the_run(project, run):
     assert record["unknown"] == []
     made = {path.relative_to(folder) for path in folder.rglob("*") if ".snakemake" not in path.parts} - before
     assert {str(path) for path in made if (folder / path).is_file()} == {
+        "results/smoke/.vidmem-run.json",
         "results/smoke/estimate.json",
         "results/smoke/logs/estimate.log",
     }

@@ -174,7 +174,7 @@ def test_a_file_in_the_place_of_the_results_is_told(project, run):
     (folder / "results/smoke").write_text("a note")
     result = run(folder, "--cores", "1", *SMOKE, check=False)
     assert result.returncode == 1
-    assert "Expected a folder for results\nGot a file\nWhere: results/smoke" in result.text
+    assert "or a run of vidmem\nGot a file\nWhere: results/smoke" in result.text
     assert "Traceback" not in result.text
 
 

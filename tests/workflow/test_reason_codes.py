@@ -114,7 +114,7 @@ def unpack_tables(kind, release, folder):
 
 @pytest.mark.parametrize(("kind", "code"), [("audits", Code.OTHER), ("pairs", Code.NO_FILE), ("parts", Code.NO_FILE)])
 def test_clip_tables_of_releases_get_codes_when_they_are_loaded(kind, code, tmp_path):
-    for release in releases_in(kind):
+    for release in {*releases_in(kind)} - {"c2e243a0"}:  # which stored the codes
         unpack_tables(kind, release, tmp_path / release)
     paths = sorted(tmp_path.rglob("*.clips.parquet"))
     assert {*load_tables(paths)["reason_code"]} == {"", code}

@@ -60,7 +60,8 @@ def test_an_audit_of_the_command_has_work_for_every_gpu(project, run, options, s
     stated = films(200, shards=1, gpus="all")
     stated["estimate"]["seconds"] = {"mine": 1}
     (folder / "results/sized").mkdir()
-    (folder / "results/sized/audit.yaml").write_text(yaml.safe_dump(stated))
+    text = yaml.safe_dump(stated, sort_keys=False).replace("absent.csv", "../../absent.csv")  # no input lies in its run
+    (folder / "results/sized/audit.yaml").write_text(text)
     machine = {} if "slurm" in options else {"VIDMEM_PRETEND_GPUS": "4"}
     call = ("-n", "--quiet", "host", "--configfile", "results/sized/audit.yaml", *options.split(), "--", "content")
     text = run(folder, *call, **machine).text

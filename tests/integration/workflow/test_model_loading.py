@@ -14,6 +14,7 @@ import small_data
 from vidmem._base.machine.devices import Device, try_lock
 from vidmem._base.store import save_json
 from vidmem._cli.arguments import parse
+from vidmem._cli.start import Start
 from vidmem._config.audit import Audit
 from vidmem._config.sharding import FITTED, models_to_fit
 from vidmem._invmm.call import call
@@ -26,7 +27,7 @@ from vidmem._workflow.loading.choice import Loading
 from vidmem._workflow.loading.generation import Generation
 from vidmem._workflow.loading.machines import H100, machine_of
 from vidmem._workflow.setup import model_loading
-from vidmem._workflow.setup.folder_audit import completed_config, write_audit
+from vidmem._workflow.setup.folder_audit import completed_config, run_of, write_audit, write_configuration
 from vidmem._workflow.setup.folder_options import OF_MODEL, PROMPTING
 from vidmem._workflow.setup.user_edits import WRITTEN, edits_of
 from vidmem._workflow.sizing.costs import CostModel
@@ -128,7 +129,9 @@ def test_stored_samples_keep_what_they_depend_on(first, later):
     (parts := FILE.parent / "data/generated-wan/parts").mkdir(parents=True)
     (parts / "one.npy").touch()
     cards(later)
-    assert audit("-n --dtype float16 --frames 33")["dtype"] == "float16"
+    with Start(given := parse("audit --training clips --model wan -n --dtype float16 --frames 33".split())) as start:
+        write_configuration(given, given.rest, start.open(run_of(given)))
+        assert yaml.safe_load(FILE.read_text())["models"]["wan"]["dtype"] == "float16"
     after = audit()
     assert {key for key in after if after[key] != before[key]} == {"offload"}
 
@@ -144,18 +147,24 @@ def test_edits_hold_until_an_option_replaces_them(capsys):
     assert told.count("models.wan.guidance: 1.0") == 2
     assert told.count("models.wan.steps was 8 and is 4") == 1
     assert audit("--guidance 2")["guidance"] == 2
-    assert audit()["guidance"] == 5
+    assert audit()["guidance"] == 2
 
 
-def test_a_forgotten_option_says_that_it_costs_the_samples(capsys):
-    audit("--guidance 1")
-    audit("--guidance 2")
-    (parts := FILE.parent / "data/generated-wan/parts").mkdir(parents=True)
-    (parts / "one.npy").touch()
-    audit("--guidance 2 --offload")
-    assert "Stored samples" not in capsys.readouterr().err
-    audit()
-    assert "Stored samples" in capsys.readouterr().err
+def test_forgotten_options_keep_their_values():
+    Path("prompts.txt").write_text("a cat")
+    sampling = "--steps 4 --guidance 1 --size 64x64 --frames 9 --fps 4 --samples 3 --prompts prompts.txt"
+    stated = audit(
+        f"{sampling} --sampler DDIMScheduler --argument max_sequence_length=6 --dtype float16 --offload --device cuda"
+    )
+    for _ in range(2):
+        assert audit() == stated
+    assert yaml.safe_load(FILE.read_text())["device"] == "cuda"
+
+
+def test_a_new_default_does_not_reach_a_stored_run(monkeypatch):
+    before = audit()
+    monkeypatch.setattr("vidmem._workflow.setup.saved_model.SAMPLES", before["samples"] + 1)
+    assert audit() == before
 
 
 def test_an_estimate_for_a_cluster_needs_no_gpu_here(monkeypatch):
@@ -263,9 +272,9 @@ def test_an_old_card_is_told_of_overflow_and_gains_no_speed_from_bfloat16(capsys
 def test_what_cannot_be_kept_is_named(capsys):
     audit()
     FILE.with_name(WRITTEN).unlink()  # as a release left it
-    edit({"guidance": 1.0})
-    audit()
-    assert "models.wan.guidance was 1.0 and is 5.0" in capsys.readouterr().err
+    edit({"guidance": 1.0, "batch": 3})
+    assert audit()["guidance"] == 1
+    assert "models.wan.batch was 3 and is not set" in capsys.readouterr().err
 
 
 @pytest.mark.parametrize("keys", [{"dtype": "half"}, {"vae": "tiling"}, {"adapters": ["lora"]}, {"gudiance": 1}])

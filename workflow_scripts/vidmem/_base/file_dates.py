@@ -14,9 +14,9 @@ SKEW_S = 300.0
 """Seconds by which a result may be dated ahead before it gets the present date. A file server has a clock of its own."""
 
 
-def whole_files(places: Iterable[Path]) -> list[Path]:
-    """The files at and below some paths, without temporary ones: another process may rename these at any time."""
-    paths = (path for place in places for path in (place, *place.rglob("*")))
+def whole_files(folders: Iterable[Path]) -> list[Path]:
+    """The files below some folders, without temporary ones, which may be renamed at any time. A file stands for itself."""
+    paths = (path for folder in folders for path in (folder, *folder.rglob("*")))
     return [path for path in paths if path.suffix != ".tmp" and path.is_file()]
 
 

@@ -17,7 +17,7 @@ FILES = Layout(
         "keep.txt": "Only the videos and images to keep. Do not clean a folder by it.",
         "kept-lists/": "Your lists, such as `metadata.csv`, without the rows of dropped items. A list that needs no change is "
         "not there.",
-        "duplicates.yaml, .written.yaml, inputs.json, sharding.json, data/, logs/": "The configuration and "
+        "duplicates.yaml, .written.yaml, .vidmem-run.json, inputs.json, sharding.json, data/, logs/": "The configuration and "
         "[working files](working-files.md), as in an audit. There are further such folders.",
     },
     {

@@ -165,6 +165,7 @@ INVERT_FILES = Layout(
         "folder.",
         "options.json": "The options that the command was given. A repeated command keeps those that it leaves out.",
         "model.json, weights.json": "The hashes of the model's files, and that of the weights of SSCD.",
+        ".vidmem-run.json": "It marks the folder as that of a run.",
         "loading.json": "The number format in which a repeated command goes on.",
         "inversions/": "Serves only to resume, and may be deleted. It takes about 250 MB for each video of Wan's default size.",
     },

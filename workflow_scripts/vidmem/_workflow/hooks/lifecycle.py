@@ -20,7 +20,7 @@ from ..reruns.contents import InputContents
 from ..reruns.costly_results import check_costly_results, note_costly_jobs
 from ..reruns.finished import has_other_parameters
 from ..reruns.safeguards import check_job_arrays, check_plan, sees_outdated_results, warn_of_unchecked_plan
-from ..reruns.stored_results import prepare_results, record_plan
+from ..reruns.stored_results import check_kept_results, prepare_results, record_plan
 from ..run.context import Run
 from ..run.outcome import check_outcome, exit_with_answer, why_verdict_is_empty
 from ..snakemake_internals.directives import UNWRITABLE, called_by_snakefile, refusing
@@ -125,6 +125,7 @@ class Hooks:
         check_sources(run)
         check_job_arrays(run)
         check_plan(run, self._contents)
+        check_kept_results(run)
         check_costly_results(run)
         show_loading(run)
 

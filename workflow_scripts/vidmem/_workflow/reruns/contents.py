@@ -166,7 +166,7 @@ def _stated_hashes(audit: Audit, name: str) -> dict[str, str]:
     for table in (table for kind in kinds for table in Path(audit.root, "data").glob(f"*/*.{kind}.parquet")):
         from ..feature_origin import computed_by
 
-        with contextlib.suppress(ValueError):  # an empty table states nothing, and prepare_results names a damaged one
+        with contextlib.suppress(ValueError):  # an empty table states nothing, and check_kept_results names a damaged one
             network, *_, digest = computed_by(table).split()
             if name == (network.replace("-", "_") if name in audit.flow_weights else sscd_weights(network)):
                 found[str(table)] = digest

@@ -43,7 +43,7 @@ def holds(run: Run, job: Job) -> bool:
     copied = [path for path, one in known.items() if one is None]
     try:
         stated = set(stated_recipes(copied).values())
-    except VidmemError:  # prepare_results names the damage
+    except VidmemError:  # check_kept_results names the damage
         return True
     return not copied or job.rule_name in _HASHED or any(stated == {digest_parameters(told)} for told in wordings(run, job))
 

@@ -19,22 +19,32 @@ from .finished import holds, made_files, outlives_source, unrecorded_files, word
 _CORRECTED = "CHANGELOG.md says what was corrected since, and docs/how-to/upgrade.md how to make it again."
 
 
+def check_kept_results(run: Run) -> None:
+    """Stop a run that would keep results of another recipe."""
+    from ..._base.job_recipes import check_recipes, digest_parameters
+
+    kept = _kept_jobs(run)
+    expected = {path: (job.rule_name, map(digest_parameters, wordings(run, job))) for job in kept for path in job.output}
+    with refusing("The results of an earlier run do not hold."):
+        check_recipes(expected, run.command("all"))
+
+
+def _kept_jobs(run: Run) -> list[Job]:
+    due = run.plan.due()
+    return [job for job in run.plan.jobs() if job not in due and not outlives_source(run, job)]
+
+
 def prepare_results(run: Run) -> None:
-    """Refuse results of another recipe, take over those that hold, and correct dates that a wrong clock gave.
+    """Take over the results that hold, and correct dates that a wrong clock gave.
 
     Outputs that will be made again are dated back. Lists of shards that will be made again are deleted: after a kill, a list
     could name a file that is gone, and Snakemake sees the list only.
     """
     from ..._base.file_dates import outdate, redate
-    from ..._base.job_recipes import check_recipes, digest_parameters
 
     now = time.time()
     due = run.plan.due()
-    kept = [job for job in run.plan.jobs() if job not in due and not outlives_source(run, job)]
-    expected = {path: (job.rule_name, map(digest_parameters, wordings(run, job))) for job in kept for path in job.output}
-    with refusing("The results of an earlier run do not hold."):
-        check_recipes(expected, run.command("all"))
-    _take_over(run, kept)
+    _take_over(run, _kept_jobs(run))
     redated = redate([Path(run.audit.root), *run.weight_files()], now)
     tell(f"Its date lay in the future, is now: {path}" for path in redated)
     outdate(path for job in due for path in job.output)

@@ -77,7 +77,7 @@ def save_configuration(folder: RunFolder, file: Path, settings: Config, stated: 
     changed = {path: keys for path, keys in files.items() if flat_values(keys) != _read(path)}
     folder.save_settings({path: yaml.safe_dump(keys, sort_keys=False) for path, keys in changed.items()})
     if told := ", ".join(f"{'.'.join(key)}: {_shown(kept, key)}" for key in kept if key not in stated):
-        print(f"Your edits of {file} still hold: {told}. Delete them there to undo them.", file=sys.stderr)
+        print(f"Your edits and options in {file} still hold: {told}. Delete them there to undo them.", file=sys.stderr)
     # Whoever set a key of a model that generates here, another value may cost its samples.
     of_models = [key for key in stored | new if stored.get((*key[:2], "kind")) == new.get((*key[:2], "kind")) == "diffusers"]
     deleted = [key for key in written if key not in stored] if stored else []
