@@ -24,7 +24,7 @@ sys.path.insert(0, str(ROOT / "workflow_scripts"))
 
 from vidmem._audit.report.clip_rows import pair_scores, training_rows
 from vidmem._audit.report.pages.page_matches import in_review_order
-from vidmem._audit.report.pages.page_rows import clips_of_models, rows_of_items, rows_of_samples
+from vidmem._audit.report.pages.page_rows import clips_of_models, rows_of_items, rows_of_samples, sources_shown
 from vidmem._audit.report.pages.rendering import render_page
 from vidmem._audit.report.pages.table_summaries import findings
 from vidmem._base.clip_table import clip_row, clip_table
@@ -34,8 +34,6 @@ METRICS = {"content": "gsscd", "motion": "wofs_k"}
 STEPS = {
     "sort": "document.querySelectorAll('#table thead button')[2].click()",
     "filter": "(() => { const field = document.getElementById('by-text'); field.value = 'of clip 77';"
-    " field.dispatchEvent(new Event('input')); })()",
-    "search": "(() => { const field = document.getElementById('clip-text'); field.value = 'clip 777';"
     " field.dispatchEvent(new Event('input')); })()",
 }
 """What a reader does -> what the browser runs for it."""
@@ -113,8 +111,9 @@ def make_page(prompts: int, count: int, clips: int) -> tuple[str, float]:
     samples = rows_of_samples(dict(zip(models, tables)), matches, {})
     in_review_order(samples)
     shown = [sample.to_page() for sample in samples]
+    rows = rows[rows["clip_id"].isin(list(sources_shown(matches)))]
     page = render_page({
-        "verdict": verdict, "models": labels, "rows": shown, "videos": {}, "corpora": {}, "beside": False, "status": [],
+        "verdict": verdict, "models": labels, "rows": shown, "videos": {}, "beside": False, "status": [],
         "counts": clips_of_models(shown, verdict), "training": rows_of_items(rows), "level": 0.95, "configuration": "",
         "chance": [], "to_fix": [], "sheets": {}, "findings": findings(empty, rows, labels, METRICS, {}), "pictures": {},
     })  # fmt: skip

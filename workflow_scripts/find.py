@@ -1,13 +1,15 @@
 """Look up one file of the user in the corpora of a finished audit and among what its models generated."""
 
+from functools import partial
 from pathlib import Path
 
 import pandas as pd
 
 from vidmem._audit.pipeline.scans import scans_of
 from vidmem._audit.report.exhibits.run import Run
-from vidmem._audit.report.exhibits.sample_names import found_with_names, sample_names
 from vidmem._audit.report.pages.table_summaries import calibrated
+from vidmem._audit.report.privacy import private_samples
+from vidmem._audit.report.sample_names import found_with_names, sample_names
 from vidmem._audit.report.searched_part import part_warnings
 from vidmem._base.hashes import hash_file
 from vidmem._base.logs import start_logging
@@ -16,20 +18,23 @@ from vidmem._config.coverage import has_only_pairs
 from vidmem._datasets.arrays.range_words import range_in_words, range_of_item
 from vidmem._listing.whole_file import item_of_file
 from vidmem._metrics.registry import KINDS
-from vidmem._tools.find.found_clips import LIMITS, answer_lines, found_page
+from vidmem._tools.find.found_clips import LIMITS, answer_lines, found_page, not_searched
 from vidmem._tools.find.found_file import find_in_corpus
 
 
 def find(path: Path, run: Run, weights, threads: int) -> None:
-    found, lines, page_lines, shown = [], [], [], []
-    names = sample_names(run)
+    found, lines, page_rows, page_lines, shown = [], [], [], [], []
     for old in (run.root / "find.csv", run.root / "find.txt"):  # a failure must not leave the answer about another file
         old.unlink(missing_ok=True)
     for name in run.corpora:
         windows, rows, played = find_in_corpus(path, name, run, weights, threads)
-        lines += answer_lines(path.name, windows, rows)
-        page_lines += answer_lines(path.name, windows, found_with_names(rows, names))
-        shown += found_with_names(pd.DataFrame(played), names).to_dict("records") if played else []
+        private = private_samples(run, {row["clip_id"] for row in played})
+        for_page = partial(found_with_names, names=sample_names(run, private), private=private)
+        missed = not_searched(run, name)
+        lines += [*answer_lines(path.name, windows, rows), *missed]
+        page_rows.append(for_page(rows))
+        page_lines += [*answer_lines(path.name, windows, page_rows[-1]), *missed]
+        shown += for_page(pd.DataFrame(played)).to_dict("records") if played else []
         found.append(rows)
     measured = (run.table(name, keep_default_na=True) for name in ("calibration", "table2_memorization"))
     notes = [*part_warnings(run), *calibrated(*measured, {kind: run.settings[kind]["metric"] for kind in KINDS}), *LIMITS]
@@ -38,7 +43,7 @@ def find(path: Path, run: Run, weights, threads: int) -> None:
     if value_range := range_of_item(item_of_file(path, run.settings.get("clip_levels", "auto"))):
         notes.insert(0, f"The array was read as {range_in_words(value_range)} (--levels).")
     table, page = pd.concat(found, ignore_index=True), run.root / "find" / f"{hash_file(path)[:12]}.html"
-    save_text(page, found_page(path.name, run.root.name, [*page_lines, *notes], found_with_names(table, names), shown))
+    save_text(page, found_page(path.name, run.root.name, [*page_lines, *notes], pd.concat(page_rows), shown))
     save_csv(run.root / "find.csv", table)
     save_text(run.root / "find.txt", "\n".join([*lines, *notes, f"The page: {page}"]) + "\n")
 

@@ -52,6 +52,8 @@ def write_again(results, tmp_path, monkeypatch):
     monkeypatch.chdir(results.parents[1])
     stated = re.search("Configuration</summary><pre>(.*?)</pre>", (results / "report.html").read_text(), re.S)
     config = yaml.safe_load(html.unescape(stated[1]))
+    corpora = yaml.safe_load((results / "audit.yaml").read_text())["corpora"]  # which the page leaves out
+    config["corpora"] = {name: {"keep_frames": True} | corpus for name, corpus in corpora.items()}
 
     def write(beside="", **report):
         run = Results(results, sorted(results.rglob("*")), config | {"report": config["report"] | report})

@@ -1,4 +1,4 @@
-"""The report page in a real browser: it opens from disk, plays, sorts, filters, searches and prints."""
+"""The report page in a real browser: it opens from disk, plays, sorts, filters and prints."""
 
 import io
 import re
@@ -47,7 +47,7 @@ PIXEL = bytes.fromhex("89504e470d0a1a0a0000000d494844520000000100000001080600000
 def clip(number):
     values = dict.fromkeys(COLUMNS, "") | {
         "clip_id": f"t{number}", "caption": HOSTILE if number == 3 else f"caption {number}",
-        "file": f"films/{number if number < 7 else 'bigbuckbunny'}.mp4",
+        "file": f"films/{number}.mp4",
         "start_s": 1.92 if number == 6 else 0.0,
         "source": "film" if number < 4 else "game", "copies": number, "answer": f"Answer on t{number}.",
         "content_times": number == 6, "motion_times": 0, "content_score": 0.9, "motion_score": np.nan, "content_threshold": 0.5,
@@ -95,7 +95,6 @@ def parts_of_page(count, address, beside=False):
                    {"address": address(f"pair-{place}-{kind}.mp4", played), "fps": 8, "first": 5, "flickers": place == 1}
                    for place, one in enumerate(rows[:9]) for kind in ("content", "motion")},
         "status": [{"set": "corpus-x", "source": HOSTILE, "split": "member", "status": "ok", "reason": "", "clips": 8}],
-        "corpora": {"x": {"sources": [{"name": HOSTILE, "path": "films.csv", "revision": None}]}},
         "counts": clips_of_models(rows, VERDICT), "configuration": HOSTILE,
         "findings": told | {"held_out": {"m": [HOSTILE], "n": []}, "prompted": {"m": [HOSTILE]}},
         "pictures": {"scores": address("scores.png", PIXEL), "motion": address("motion.png", PIXEL)},
@@ -141,8 +140,9 @@ def test_hostile_captions_show_as_text(page):
         assert HOSTILE in page.locator(part).evaluate("part => part.textContent")
     page.fill("#by-text", "onerror")
     assert cells(page, 3) == [HOSTILE]
-    page.fill("#clip-text", "t3")
-    assert HOSTILE in page.inner_text("#clips")
+    page.fill("#by-text", "out/3.mp4")
+    page.click("#table tbody button >> nth=0")
+    assert HOSTILE in page.inner_text("#stage")
     assert "Model <b>M</b>" in page.inner_text("#answer")
     assert page.title() == "Memorization audit: x"
 
@@ -219,36 +219,13 @@ def test_scores_sources_and_what_a_prompt_describes_filter(page):
     assert cells(page, 2) == ["out/8.mp4"]
 
 
-def test_a_clip_is_found_by_id_file_and_caption(page):
-    for text in ("t6", "films/6.mp4", "CAPTION 6", "caption-6", "6 caption", r"C:\old\films\6.MP4"):
-        page.fill("#clip-text", text)
-        assert page.locator("#clips li").count() == 1
-        assert "Answer on t6." in page.inner_text("#clips li")
-        assert "content: 0.900 (threshold 0.5), out/6.mp4, Model n" in page.inner_text("#clips li")
-    page.click("#clips li button")
-    assert page.locator("#stage figcaption strong").all_inner_texts()[:2] == ["films/6.mp4", "out/6.mp4"]
-    page.fill("#clip-text", "nothing like it")
-    assert re.search(r"None of the 8\b.*search.*video.*image", page.inner_text("#clips-found"))
-
-
-def test_a_film_is_found_however_its_name_is_written(page):
-    for text in (
-        "big buck bunny", "Big_Buck-Bunny.MP4", "buck", "bunny", r'"C:\\films\\big buck bunny (1).mp4"', 
-        "bigbuckbunny_1080p.mp4", "https://example.org/bigbuckbunny.mp4?download=1",
-    ):  # fmt: skip
-        page.fill("#clip-text", text)
-        assert "Answer on t7." in page.inner_text("#clips"), text
-        assert page.locator("#clips li").count() == 1, text
-        page.fill("#clip-text", "")
-        assert "Answer on t7." not in page.inner_text("#clips"), text
-
-
-def test_parts_of_words_find_nothing(page):
-    for text in ("(", "a.mp4", "uck.mp4", "<i>q</i>"):
-        page.fill("#clip-text", text)
-        assert "None of the 8 " in page.inner_text("#clips-found"), text
-        page.fill("#clip-text", "")
-        assert "None of the 8 " not in page.inner_text("#clips-found"), text
+def test_a_sample_is_found_by_its_training_file_however_that_is_written(page):
+    for text in ("films/6.mp4", r"C:\old\films\6.MP4", "6 (1).mp4", "https://example.org/6.mp4?download=1"):
+        page.fill("#by-text", text)
+        assert set(cells(page, 6)) == {"films/6.mp4, from second 1.92"}, text
+    for text in ("(", "a.mp4", "<i>q</i>"):
+        page.fill("#by-text", text)
+        assert page.inner_text("#found") == "0 of 120 samples", text
 
 
 def test_a_pair_opens_by_keyboard_plays_and_names_thresholds_and_files(opened, page_file):
@@ -360,7 +337,7 @@ def test_a_program_for_a_release_makes_a_page_from_rows_with_the_released_names(
     rows = released.sample_rows(["m"], [samples], [scores], {"content": "gsscd", "motion": "ofs_k"})
     assert rows[0]["content"] == {"score": 0.9, "match": "t1", "verdict": True, "view": "", "frames": [1, 2]}
     items = released.clip_records(pd.DataFrame([clip(1)]))
-    assert (items[0]["source"], items[0]["content_generated"]) == ("film", "g1")
+    assert items[0]["source"] == "film"
     to_fix = [{"clip_id": "t1", "file": "", "action": "drop it", "reason": "so", "generated": "g1", "score": 0.9}]
     parts = {"rows": rows, "training": items, "to_fix": to_fix, "counts": released.clips_of_models(rows, VERDICT)}
     (tmp_path / "report.html").write_text(released.render_page(parts_of_page(0, data_address) | parts), encoding="utf-8")
@@ -368,5 +345,4 @@ def test_a_program_for_a_release_makes_a_page_from_rows_with_the_released_names(
     unfold(page)
     assert page.locator("#stage figure:not([hidden]) strong").all_inner_texts() == ["films/1.mp4", "out/1.mp4"]
     assert page.locator("#table .hit").all_inner_texts() == ["0.900"]
-    assert "out/1.mp4" in page.inner_text("#clips")
     assert "g1, 0.90" in page.inner_text("#fix")

@@ -189,4 +189,4 @@ def test_the_answer_names_the_most_common_cause(project, run):
     assert reason == "9 of 15 training items could not be compared (most often undecodable: empty file)"
     assert model["unusable"]["training"]["file"] == "empty-0.mp4"
     for name in ("report.html", "statement.md"):
-        assert "empty file" in (folder / "results/own" / name).read_text()
+        assert "could not be compared (most often undecodable)" in (folder / "results/own" / name).read_text()

@@ -95,7 +95,7 @@ def test_all_outputs_count_alike(audit, seed, monkeypatch):
 
     of_samples = findings[findings["counted"] & findings["set"].str.startswith("generated-") & findings["score"].notna()]
     assert training["content_verified"].sum() == of_samples["verified"].sum()
-    assert sum(clip.get("content_verified", 0) for clip in on_page["clips"]) == of_samples["verified"].sum()
+    assert {clip["clip_id"] for clip in on_page["clips"]} == set(matches["training_id"]) - {""}
     for kind in ("content", "motion"):
         rows = of_samples[(of_samples["set"] == f"generated-{MODEL}") & (of_samples["kind"] == kind)]
         listed = matches[(matches["model"] == MODEL) & (matches["kind"] == kind)]
@@ -140,7 +140,6 @@ def test_a_large_corpus_has_every_item_in_its_tables_and_the_matched_ones_on_its
     assert len(every) == sum(corpus_counts.counts_of(run, "tiny").training.values())
     assert every["clip_id"].is_monotonic_increasing
 
-    monkeypatch.setattr(corpus_counts, "MAX_LISTED_ITEMS", 1)
     monkeypatch.setattr("vidmem._audit.report.clip_rows.PART_ROWS", 2)
     monkeypatch.setattr("vidmem._base.store.CSV_PART_ROWS", 2)
     monkeypatch.setattr("vidmem._base.packed.RUN_ITEMS", 3)

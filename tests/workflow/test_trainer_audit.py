@@ -56,8 +56,10 @@ def test_the_run_says_what_it_understood_and_what_it_did_not_read(audited):
     results, text, _ = audited
     assert "Left out of the training data (project): 'sample'" in text
     assert "Training data project: 1 video (1.2 s), 1 image" in text
-    for shown in (text, (results / "report.html").read_text(), (results / "statement.md").read_text().replace("\\", "")):
-        assert "img/old.7z may hold training data and was not read" in shown
+    assert "img/old.7z may hold training data and was not read" in text
+    for name in ("report.html", "statement.md"):
+        sent = (results / name).read_text()
+        assert ("1 file may hold training data and was not read" in sent, "old.7z" in sent) == (True, False)
 
 
 def test_one_unread_file_rules_out_no_evidence_and_holds_the_gate(audited):

@@ -30,6 +30,7 @@ def _field(default: Any, csv: str = "", json: str = "", is_optional: bool = Fals
         is_optional: whether a verdict leaves the key out while the field has its default.
         on_page: whether the matches of the report page have it. To stay small, the page leaves out what it has once for each
             sample, training item or model, the times that its viewer has as a span, and details that only a verdict states.
+            It also leaves out texts that may name a further training item.
     """
     return field(default=default, metadata={"csv": csv, "json": json, "is_optional": is_optional, "on_page": on_page})
 
@@ -67,7 +68,7 @@ class Match:
     """Clip id of the sample."""
     source: str = _field("", csv="training_id", json="training")
     """Clip id of the training item; empty if the sample has no match."""
-    reason: str = _field("", csv="reason")
+    reason: str = _field("", csv="reason", on_page=False)
     """Why there is no match, refinement or verification, or what else explains the finding: a template, a person's decision,
     a scene that few training files have, or [a rival](methods/sources.md#the-margin)."""
     verified: bool | None = _field(None, csv="verified", json="verified", is_optional=True)
@@ -80,7 +81,7 @@ class Match:
     """Whether the verifier has compared the pixels of the pair."""
     memorized: bool = _field(False, csv="memorized", json="memorized")
     """Whether the sample [reproduces one particular source](tables.md#how-a-pair-is-judged)."""
-    training_source: str = _field("", csv="training_source")
+    training_source: str = _field("", csv="training_source", on_page=False)
     """The recording, person or episode of the training file; the file itself if none is known."""
     versions: int = _field(0, csv="versions", json="versions", is_optional=True)
     """Training files that show its [picture or shot](methods/versions.md), itself among them. A list's column `copies` does

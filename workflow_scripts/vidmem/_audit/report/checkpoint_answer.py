@@ -124,7 +124,7 @@ class RunAnswer:
 
     def _not_counted(self) -> Iterator[str]:
         if self.excused:
-            yield f"Copies of {_some_names(self.excused)} are excused, because the base model already makes them."
+            yield excused_sentence(self.excused)
         if count := self.n_abandoned_copies:
             files = f": {_some_names(self.left_over_weights)}" if self.left_over_weights else ""
             yield f"Weights that a rollback has abandoned copy in {some(count, 'sample')}, so do not use them{files}."
@@ -262,6 +262,11 @@ class RunAnswer:
         if (self.weights or self.doubtful_weights) and not self.weights_of(chosen):
             return None
         return as_typed(["vidmem", "audit", *self.data_options, "--generated", f"{self.unit}-{self.number(chosen)}/"])
+
+
+def excused_sentence(names: Sequence[str]) -> str:
+    """Why the copies of some training items rule out no checkpoint."""
+    return f"Copies of {_some_names(names)} are excused, because the base model already makes them."
 
 
 def _some_names(names: Sequence[str]) -> str:

@@ -12,7 +12,7 @@ from ..decide.results import Results
 from .clip_counts import UnusableCounter, clips_to_compare
 
 MAX_LISTED_ITEMS = 100_000
-"""Items of a corpus up to which the page and corpus_status.csv may have a row for each."""
+"""Items of a corpus up to which corpus_status.csv may have a row for each."""
 
 
 class CorpusCounts:
@@ -47,11 +47,6 @@ class CorpusCounts:
         self.training = dict(sorted(statuses.items()))
         self.n_training_read = statuses["ok"]
         self.unusable = {side: counted.key() for side, counted in unusable.items()}
-
-    @property
-    def is_listed(self) -> bool:
-        """Whether the page has every training item, and not only the matches of samples."""
-        return sum(self.training.values()) <= MAX_LISTED_ITEMS
 
 
 def counts_of(run: Results, corpus: str) -> CorpusCounts:

@@ -1,6 +1,6 @@
 """What limits or explains the answer on a model. The terminal, the page and the statement all show these notes.
 
-Texts hold the names of users' files, so they are untrusted.
+Texts hold the names of users' files, so they are untrusted. A note that names real data also needs a text `to_send`.
 """
 
 from __future__ import annotations
@@ -22,7 +22,19 @@ from ..decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, WORDS
 from ..decide.recall import Recall
 from ..decide.rules import GRID_REMEDY, unsplit_sheets
 from ..verify.grades import template_words
-from .phrases import HELD, SIDES, ends, part_of, part_warning, seconds_compared, things, unread, unread_files, unsplit_files
+from .phrases import (
+    HELD,
+    SIDES,
+    ends,
+    part_of,
+    part_warning,
+    seconds_compared,
+    things,
+    unread,
+    unread_count,
+    unread_files,
+    unsplit_files,
+)
 from .value_ranges import ranges_sentence
 
 NOT_COMPARED: Final = 1
@@ -38,15 +50,22 @@ OF_SOUND = ("audio_vae/", "vocoder/", "sound_tokenizer/")
 SAMPLE_LISTS: tuple[SampleList, ...] = get_args(SampleList)
 """The keys of a verdict's `memorized` that name samples."""
 UNUSABLE_SIDES: dict[Side, str] = {"training": "training items", "held_out": "held-out items", "generated": "samples"}
+IN_VERDICT = "The notes in verdict.json name files."
+"""Ends a note that has left them out."""
 
 
 class Note(NamedTuple):
-    """One fact about a model's audit: its kind, its priority, its numbers by name, and its sentence."""
+    """One fact about a model's audit: its kind, its priority, its numbers by name, and its sentence.
+
+    Attributes:
+        to_send: the sentence without the names of real data, for the report and the statement; '' if `text` has none.
+    """
 
     kind: str
     priority: Priority
     numbers: dict[str, Any]
     text: str
+    to_send: str = ""
 
 
 def notes_on(model: ModelVerdict, kinds: tuple[Kind, ...] = (*KINDS, REGIONS)) -> list[Note]:
@@ -65,11 +84,19 @@ def notes_on(model: ModelVerdict, kinds: tuple[Kind, ...] = (*KINDS, REGIONS)) -
     return sorted(notes, key=lambda note: note.priority)
 
 
-def merged_notes(models: Sequence[ModelVerdict], kinds: tuple[Kind, ...] = (*KINDS, REGIONS)) -> list[Note]:
+def notes_to_send(model: ModelVerdict, kinds: tuple[Kind, ...] = (*KINDS, REGIONS)) -> list[Note]:
+    """The notes_on a model, each with its text `to_send`; see privacy.py."""
+    notes = (note._replace(text=note.to_send or note.text) for note in notes_on(model, kinds))
+    return list({note.text: note for note in notes}.values())
+
+
+def merged_notes(
+    models: Sequence[ModelVerdict], kinds: tuple[Kind, ...] = (*KINDS, REGIONS), to_send: bool = False
+) -> list[Note]:
     """The notes on several models, each once. A note that does not hold for all models begins with their labels."""
     notes: dict[str, tuple[Note, list[str]]] = {}
     for model in models:
-        for note in notes_on(model, kinds):
+        for note in (notes_to_send if to_send else notes_on)(model, kinds):
             notes.setdefault(note.text, (note, []))[1].append(on_one_line(model["label"]))
     merged = (
         note if len(labels) >= len(models) else note._replace(text=f"{', '.join(labels)}: {note.text}")
@@ -133,7 +160,8 @@ def unusable_notes(unusable: Mapping[Side, Unusable]) -> Iterator[Note]:
         if items["n_cause"] < items["n"]:
             example += f"; the most common cause, in {items['n_cause']} of them"
         text = f"{count}{example}: {cause}."
-        yield Note(f"unusable_{side}", NOT_COMPARED, {"n": items["n"], "of": items["of"]}, text)
+        to_send = f"{count} (most often {items['status']}). tables/corpus_status.csv has the reasons." * (side != "generated")
+        yield Note(f"unusable_{side}", NOT_COMPARED, {"n": items["n"], "of": items["of"]}, text, to_send)
 
 
 def _coverage(model: ModelVerdict) -> Iterator[Note]:
@@ -187,21 +215,27 @@ def _first_pass(first_pass: FirstPass) -> Note:
 
 
 def _left_out(covered: SideCoverage, side: ComparedSide) -> Iterator[Note]:
+    def to_send(text: str) -> str:
+        return f"{text}. {IN_VERDICT}" if side == "training" else ""
+
     if "unread" in covered:
         text = f"{unread_files(covered, side)}; the key exclude leaves out files that hold none."
-        yield Note("unread_files", NOT_COMPARED, {"n": covered["n_unread"]}, text)
+        yield Note("unread_files", NOT_COMPARED, {"n": covered["n_unread"]}, text, to_send(unread_count(covered, side)))
     if lost := covered.get("lost_captions"):
-        what = some(lost["n"], "caption" if side == "training" else "prompt")
-        text = f"{what} of the {HELD[side]} could not be read, such as that of {short_name(lost['file'], 60)}"
+        what = f"{some(lost['n'], 'caption' if side == 'training' else 'prompt')} of the {HELD[side]} could not be read"
+        text = f"{what}, such as that of {short_name(lost['file'], 60)}"
         text += f": {on_one_line(lost['reason'])}. The pixels were compared."
-        yield Note("lost_captions", NOT_COMPARED, {"n": lost["n"]}, text)
+        yield Note("lost_captions", NOT_COMPARED, {"n": lost["n"]}, text, to_send(f"{what}. The pixels were compared"))
     if excluded := [short_name(pattern, 60) for pattern in covered.get("excluded", ())]:
         text = f"Left out of the {HELD[side]}: {', '.join(excluded[:NAMED])}{' and more' * (len(excluded) > NAMED)}."
-        yield Note("excluded", NOT_COMPARED, {"n": len(excluded)}, text)
+        # --exclude gives its patterns to both sides.
+        counted = f"Left out of the {HELD[side]}: the files that the key exclude names. {IN_VERDICT}"
+        yield Note("excluded", NOT_COMPARED, {"n": len(excluded)}, text, counted)
     for video in covered.get("partial", [])[:NAMED]:
         seconds = {"compared_s": video["compared_s"], "present_s": video["present_s"]}
-        text = f"{video['compared_s']:,.1f} of {video['present_s']:,.1f} s were compared; {video['reason']}"
-        yield Note("partial_video", NOT_COMPARED, seconds, f"{on_one_line(video['file'])}: {text}.")
+        share = f"{video['compared_s']:,.1f} of {video['present_s']:,.1f} s"
+        text = f"{on_one_line(video['file'])}: {share} were compared; {video['reason']}."
+        yield Note("partial_video", NOT_COMPARED, seconds, text, to_send(f"Only {share} of a training video were compared"))
     if (more := covered.get("n_partial", 0) - NAMED) > 0:
         yield Note("partial_videos", NOT_COMPARED, {"n": more}, f"{more} more {SIDES[side]} were compared in part.")
     if count := covered.get("n_without_motion"):
@@ -220,7 +254,7 @@ def left_out_notes(covered: SideDetails, side: ComparedSide) -> Iterator[Note]:
         names = [short_name(name, 60) for name in covered[key]]
         listed = ", ".join(names[:NAMED]) + " and more" * (len(names) > NAMED) or "some arrays"
         text = f"{texts[key]}: {listed}. If that is wrong, name the array with --include, or with include= in Python."
-        yield Note(key, NOT_COMPARED, {"n": len(names)}, text)
+        yield Note(key, NOT_COMPARED, {"n": len(names)}, text, f"{texts[key]}: some arrays. {IN_VERDICT}")
     for group in covered.get("left_out", ()):
         listed = ", ".join(short_name(name, 60) for name in group["files"][:NAMED])
         if group.get("reason_code") == Code.SAVED_INPUT:  # a trainer's long names would read like those of copies
@@ -229,7 +263,8 @@ def left_out_notes(covered: SideDetails, side: ComparedSide) -> Iterator[Note]:
         elif group["n"] > NAMED:
             listed += f" and {group['n'] - NAMED:,} more"
         text = f"Left out of the {HELD[side]} ({group['reason']}): {listed}. If that is wrong, use --include or include=."
-        yield Note("left_out", NOT_COMPARED, {"n": group["n"]}, text)
+        to_send = f"Left out of the {HELD[side]} ({group['reason']}): {some(group['n'], 'file')}. {IN_VERDICT}"
+        yield Note("left_out", NOT_COMPARED, {"n": group["n"]}, text, to_send)
 
 
 def review_notes(model: ModelVerdict) -> Iterator[Note]:
@@ -360,9 +395,9 @@ def _verification(model: ModelVerdict) -> Iterator[Note]:
     if templates and templates["n"]:
         total = content["verified"]["of"]
         example = on_one_line(templates.get("training_file") or templates["training"], 80)
-        where = f"{template_words(templates['shared'])}, such as {example}"
-        text = f"{templates['n']:,} of {total:,} samples show {where}, which only the rate by score counts."
-        yield Note("templates", EXPLAINS, {"n": templates["n"], "of": total, "shared": templates["shared"]}, text)
+        shows = f"{templates['n']:,} of {total:,} samples show {template_words(templates['shared'])}"
+        text, to_send = (f"{shows}{named}, which only the rate by score counts." for named in (f", such as {example}", ""))
+        yield Note("templates", EXPLAINS, {"n": templates["n"], "of": total, "shared": templates["shared"]}, text, to_send)
     yield from _scenes(content)
     check = findings.get("check", {}) if findings else {}
     has_neighbours = "neighbours" in check and check["neighbours"]["of"]
@@ -377,28 +412,30 @@ def _verification(model: ModelVerdict) -> Iterator[Note]:
         first = f"such as {leaks[0]['held_out']} (matches {leaks[0]['training']}, {leaks[0]['score']:.2f})"
         verb = "duplicates a training item and is" if len(leaks) == 1 else "duplicate training items and are"
         instead = "; training items stand in for them" if content["held_out"] and "source" in content["held_out"] else ""
-        text = f"{some(len(leaks), 'held-out item')} {verb} left out of the baseline, {first}{instead}."
-        yield Note("leaks", DETAIL, {"n": len(leaks)}, text)
+        fact = f"{some(len(leaks), 'held-out item')} {verb} left out of the baseline"
+        yield Note("leaks", DETAIL, {"n": len(leaks)}, f"{fact}, {first}{instead}.", f"{fact}{instead}. {IN_VERDICT}")
 
 
 def _copies(verified: VerifiedCopies) -> Iterator[Note]:
     """Samples that could not be verified, and real items that verify as copies."""
     if untested := verified.get("untested"):
-        text = f"{untested['n']:,} of {verified['of']:,} samples could not be verified: {on_one_line(untested['reason'])}."
-        yield Note("untested", NOT_COMPARED, {"n": untested["n"], "of": verified["of"]}, text)
+        count = f"{untested['n']:,} of {verified['of']:,} samples could not be verified"
+        text = f"{count}: {on_one_line(untested['reason'])}."
+        to_send = f"{count}. tables/matches.csv has the reasons."
+        yield Note("untested", NOT_COMPARED, {"n": untested["n"], "of": verified["of"]}, text, to_send)
     if (held_out := verified.get("held_out")) and held_out["n"]:
         pairs = ", ".join(" of ".join(_names_in(pair)) for pair in held_out["pairs"][:2])
-        verb = (
-            "is a verified copy of a training item:" if held_out["n"] == 1 else "are verified copies of training items, such as"
-        )
-        text = (
-            f"{held_out['n']:,} of {held_out['of']:,} held-out items {verb} {pairs}; remove any that were held out by mistake."
-        )
-        yield Note("held_out_copies", EXPLAINS, {"n": held_out["n"], "of": held_out["of"]}, text)
+        count = f"{held_out['n']:,} of {held_out['of']:,} held-out items "
+        count += "is a verified copy of a training item" if held_out["n"] == 1 else "are verified copies of training items"
+        advice = "remove any that were held out by mistake."
+        text = f"{count}{':' if held_out['n'] == 1 else ', such as'} {pairs}; {advice}"
+        numbers = {"n": held_out["n"], "of": held_out["of"]}
+        yield Note("held_out_copies", EXPLAINS, numbers, text, f"{count}; {advice} {IN_VERDICT}")
     elif verified.get("n") and (real := verified.get("baseline")) and real.get("pairs"):
         pair = " and ".join(_names_in(real["pairs"][0]))
-        text = f"Training items also verify with each other, such as {pair}. If they are one source, say so with --sources."
-        yield Note("real_copies", EXPLAINS, {"n": real["n"], "of": real["of"]}, text)
+        finding, advice = "Training items also verify with each other", "If they are one source, say so with --sources."
+        text = f"{finding}, such as {pair}. {advice}"
+        yield Note("real_copies", EXPLAINS, {"n": real["n"], "of": real["of"]}, text, f"{finding}. {advice} {IN_VERDICT}")
 
 
 def _names_in(pair: RealPair) -> tuple[str, str]:

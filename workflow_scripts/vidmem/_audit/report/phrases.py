@@ -7,7 +7,7 @@ import textwrap
 from collections.abc import Iterable
 from decimal import ROUND_DOWN, Context
 
-from ..._base.text import clock, on_one_line, percent, short_name
+from ..._base.text import clock, on_one_line, percent, short_name, some
 from ..._config.coverage import has_only_pairs
 from ..._datasets.items.roles import REGULARIZATION
 from ..._records.answer import ScoreRate
@@ -205,6 +205,12 @@ def unread_files(side: SideDetails, name: Side) -> str:
     first, more = side["unread"][0], side["n_unread"] - 1
     files = short_name(first["file"], 60) + f" and {more:,} more" * bool(more)
     return f"{files} may hold {HELD[name]} and {'were' if more else 'was'} not read ({on_one_line(first['reason'])})"
+
+
+def unread_count(side: SideDetails, name: Side) -> str:
+    """The same without a file or its reason."""
+    count = side["n_unread"]
+    return f"{some(count, 'file')} may hold {HELD[name]} and {'was' if count == 1 else 'were'} not read"
 
 
 def unsplit_files(coverage: Coverage | None) -> str:

@@ -27,7 +27,9 @@ from .checkpoints import checkpoints_table
 from .closest_pairs import strongest_of
 from .corpus_counts import counts_of
 from .phrases import THREE_WORDS, THREE_WORDS_INTRODUCTION, is_of_images, is_read_whole, pairs_warnings, part_of, part_warning
+from .privacy import private_samples, verdict_to_send
 from .rate_tables import shares
+from .sample_names import sample_names, verdict_with_names
 from .summary import at_least, common_to, notes_of, pair_sentence, strongest_pair, thresholds_in_words
 from .verdict import check_verdict, verdict_of
 
@@ -40,7 +42,10 @@ def save_verdict(run: Results, verdict_path: Path | str, statement_path: Path | 
     """
     verdict = verdict_of(run)
     check_verdict(verdict, workflow_folder() / "rules/schemas/verdict.schema.yaml")
-    save_text(statement_path, statement_of(verdict, run.settings, copies_of(run), asked_with(run, shares(run))))
+    private = private_samples(run, ())
+    names = {sample: name for sample, name in sample_names(run, private).items() if sample in private}
+    named = verdict_with_names(verdict, names)  # the id of a sample tells whose caption its prompt was
+    save_text(statement_path, statement_of(named, run.settings, copies_of(run), asked_with(run, shares(run))))
     if any(model["kind"] == "files" for model in run.settings["models"].values()):
         save_csv(Path(verdict_path).parent / "tables/checkpoints.csv", checkpoints_table(verdict))
     save_json(verdict_path, verdict)
@@ -72,7 +77,7 @@ def statement_of(
     verdict: Verdict, config: Mapping[str, Any], copies: Mapping[str, tuple[int, int]],
     asked: Mapping[str, Sequence[str]] = MappingProxyType({}),
 ) -> str:  # fmt: skip
-    """The statement of an audit in Markdown. Labels, paths and names are escaped.
+    """The statement of an audit in Markdown. Labels, paths and names are escaped. For what it leaves out, see privacy.py.
 
     Args:
         config: completed configuration.
@@ -80,6 +85,7 @@ def statement_of(
         asked: see asked_with.
     """
     level = config["interval"]["level"]
+    verdict = verdict_to_send(verdict)
     models = list(verdict["models"].values())
     question = "Have these models memorized their" if len(models) > 1 else "Has this model memorized its"
     parts = [f"# {question} training data? Audit “{plain(verdict['run'])}”"]

@@ -36,7 +36,7 @@ from .notes import (
     contested_in_words,
     merged_notes,
     n_listed,
-    notes_on,
+    notes_to_send,
     rare_scenes_in_words,
     steps_question,
 )
@@ -279,8 +279,8 @@ def _is_warning(note: Note, models: Sequence[ModelVerdict]) -> bool:
 
 
 def notes_of(model: ModelVerdict) -> list[str]:
-    """What limits or explains the answer on a model, in sentences."""
-    return [note.text for note in notes_on(model)]
+    """What limits or explains the answer on a model, in sentences for the report and the statement."""
+    return [note.text for note in notes_to_send(model)]
 
 
 def common_to(notes: Sequence[Sequence[str]]) -> list[str]:

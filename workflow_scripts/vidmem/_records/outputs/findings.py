@@ -85,8 +85,8 @@ def _of_kind(kind: str, names: str) -> str:
 
 CLIPS = Layout(
     "tables/clips.csv",
-    "A row for each training clip, with the nearest sample, ordered by corpus and clip id. Beyond 100,000 training items, the "
-    "report lists only the matched ones, so look up the others here.",
+    "A row for each training clip, with the nearest sample, ordered by corpus and clip id. The report has only the items of "
+    "its pairs, so look up the others here.",
     {
         "clip_id, corpus, source, split": "The clip's id, its corpus, its source in the configuration, and its split.",
         "file, start_s": "Its file, and the second at which it starts there.",

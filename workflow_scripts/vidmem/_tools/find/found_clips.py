@@ -10,6 +10,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
+from ..._audit.report.corpus_counts import counts_of
 from ..._audit.report.exhibits.best_matches import frames_around
 from ..._audit.report.exhibits.playable_clips import side_by_side, write_mp4
 from ..._audit.report.exhibits.run import Run
@@ -134,6 +135,14 @@ def answer_lines(name: str, windows: pd.DataFrame, found: pd.DataFrame) -> list[
         for kind in KINDS:
             lines += set_lines(_set_name(role, on_one_line(where, 80)), kind, own[own["kind"] == kind])
     return lines
+
+
+def not_searched(run: Run, corpus: str) -> list[str]:
+    """A sentence on the training items that the audit could not compare, if there are any. The file may be one of them."""
+    if not (unusable := counts_of(run, corpus).unusable["training"]):
+        return []
+    count = f"{unusable['n']:,} of {counted(unusable['of'], 'training item')}"
+    return [f"Not searched: {count}, which could not be compared. tables/clips.csv has every item by its file and caption."]
 
 
 def _set_name(role: str, where: str) -> str:

@@ -148,14 +148,12 @@ def test_what_has_no_number_is_listed():
             ("n", "all", "not_defined", "no prompt")]  # fmt: skip
     tables = {"shares": shares, "detection": pd.DataFrame(rows, columns=columns), "mitigation": pd.DataFrame({"model": ["m"]})}
     models = {"m": {"label": "Model M", "prompted": True}, "n": {"label": "Model N", "prompted": False}}
-    training = pd.DataFrame({"motion_score": [0.1, np.nan]})
-    unscored, late, bright, items = not_measured(tables, training, models)
+    unscored, late, bright = not_measured(tables, models)
     assert_states(unscored, "Model M", "no motion score", "23 of 96", "not flagged")
     assert_states(late, "Model M", "not defined", "some cases", "late", "first step only")
     assert_states(bright, "Model M", "not defined: bright", "no mask")
-    assert_states(items, "1 of 2 training items", "no motion score", "Search the training data")
     models["n"]["prompted"] = True
-    of_images = not_measured(tables, training, models, ["content"])
+    of_images = not_measured(tables, models, ["content"])
     assert of_images[-1] == "Model N: No mitigation was configured."
     assert "motion" not in " ".join(of_images)
 

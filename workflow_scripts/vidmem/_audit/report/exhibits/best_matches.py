@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 import numpy as np
@@ -13,6 +13,7 @@ from ...._base.store import load_table, stacked
 from ...._datasets.clip_frames import Frames, sets_of
 from ...._datasets.sample_provenance import file_of
 from ...._video.frames import fit_frames
+from ..privacy import private_samples
 from .playable_clips import side_by_side
 from .run import Run
 
@@ -133,6 +134,12 @@ def best_of_models(run: Run, metric: str, count: int, still: bool | None = None,
     """Best matches of every model of a run by a metric; see load_pairs."""
     scores = [run.file(f"scores/generated-{name}.parquet") for name in run.models]
     return load_pairs(run.models, scores, run.frames, metric, count, still, around)
+
+
+def pairs_to_send(run: Run, pairs: Sequence[Pair]) -> list[Pair]:
+    """The pairs of a figure of the report page, without the prompts that are the captions of other items."""
+    private = private_samples(run, {pair.training for pair in pairs}) if any(pair.prompt for pair in pairs) else {}
+    return [replace(pair, prompt=private.get((pair.model, pair.generated), pair.prompt)) for pair in pairs]
 
 
 def matched_frames(pair: FigurePair, frames: Frames, corpus: str) -> tuple[np.ndarray, np.ndarray]:

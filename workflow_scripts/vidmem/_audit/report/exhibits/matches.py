@@ -17,7 +17,7 @@ from ...._video.frames import fit_frames
 from ...._video_paper.method.motion import CROPPED, VIEWS
 from ...extract.clip_features import ClipFeatures
 from ...extract.flow import colour_flow
-from .best_matches import Pair, best_of_models, best_pairs, frames_around, run_row, words_of
+from .best_matches import Pair, best_of_models, best_pairs, frames_around, pairs_to_send, run_row, words_of
 from .figures import STYLE, above_each_other, empty_figure, first_line, pair_words, picture_grid, plain_text, strip
 from .regions import panel_rows, region_panel
 from .run import Run
@@ -78,7 +78,7 @@ def motion_rows(run: Run) -> list[dict]:
         best_pairs(name, scores[name], run.frames, about["corpus"], metric.name, MOVING) for name, about in run.models.items()
     ]
     n_models = max(1, sum(map(bool, best)))
-    pairs = [pair for own in best for pair in own[: max(1, ROWS // n_models)]]
+    pairs = pairs_to_send(run, [pair for own in best for pair in own[: max(1, ROWS // n_models)]])
     shown = {clip_id for pair in pairs for clip_id in (pair.training, pair.generated)}
     flows = {name: run.features(name, "motion", shown) for name in run.lists("motion")}
     label, rows = metric.label.format(k=run.settings["motion"]["k"]), []

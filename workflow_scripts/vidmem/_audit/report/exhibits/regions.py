@@ -17,7 +17,7 @@ from ...calibrate.calibration import NEGATIVES
 from ...calibrate.region_controls import REGION_CONTROLS
 from ...search.sharpen import aligned_regions
 from ..region_places import with_region
-from .best_matches import best_pairs, run_row
+from .best_matches import best_pairs, pairs_to_send, run_row
 from .figures import HELDOUT, STYLE, empty_figure, first_line, pair_words, picture_grid
 from .run import Run
 
@@ -73,7 +73,8 @@ def panel_rows(run: Run, model: str) -> list[dict]:
     regions = run.parts(f"regions/generated-{model}/*.parquet").set_index("query")
     made = run.clips(f"generated-{model}").set_index("clip_id")
     count = max(2, MOST // len(run.models))
-    for pair in best_pairs(model, run.scores(f"generated-{model}"), run.frames, about["corpus"], metric, count):
+    pairs = best_pairs(model, run.scores(f"generated-{model}"), run.frames, about["corpus"], metric, count)
+    for pair in pairs_to_send(run, pairs):
         region = regions.loc[pair.generated]
         training = run.clip_shards(f"corpus-{about['corpus']}").rows([pair.training]).set_index("clip_id")
         row = run_row(run, pair, metric_of(metric).label)

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
 from ...._records.verdict import Verdict
 from ...decide.results import Results
 from ..closest_pairs import closest_pairs
+from .page_rows import SampleRow
 from .previews import Address
 from .thumbnails import FrameId, thumbnails_of
 
@@ -15,9 +17,12 @@ SIDE = 224
 """Pixels along the longer side of an image."""
 
 
-def closest_pair_parts(run: Results, verdict: Verdict, address: Address, threads: int) -> list[dict[str, Any]]:
-    """Each `match` that the terminal names, with its two `images`. An image is None if its file is lost."""
+def closest_pair_parts(
+    run: Results, verdict: Verdict, rows: Sequence[SampleRow], address: Address, threads: int
+) -> list[dict[str, Any]]:
+    """Each `match` that the terminal names, with its `row` and its two `images`. That of a lost file is None."""
     models = {name: model for name, model in verdict["models"].items() if "checkpoints" in model or "possible_steps" in model}
+    page_ids = {(row.model, row.sample): row.page_id for row in rows}
     pairs = []
     for number, (model, match) in enumerate(closest_pairs(list(models.values()))):
         name = next(name for name, candidate in models.items() if candidate is model)
@@ -30,5 +35,6 @@ def closest_pair_parts(run: Results, verdict: Verdict, address: Address, threads
         for side, frame in frames.items():
             if thumbnail := thumbnails.get(frame):
                 images[side] = address(f"closest-{number}-{side}{thumbnail['ending']}", thumbnail["bytes"].tobytes())
-        pairs.append({"match": replace(match, model=name), "images": images})
+        row = f"{name}/{page_ids.get((name, match.sample))}"
+        pairs.append({"match": replace(match, model=name), "row": row, "images": images})
     return pairs

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import cache, lru_cache
@@ -15,7 +15,7 @@ import numpy as np
 from ...._base.clip_table import usable
 from ...._base.identity import video_of
 from ...._datasets.recording import Recording
-from ...._metrics.registry import KINDS, WOFS, metric_of
+from ...._metrics.registry import WOFS, metric_of
 from ...._records.match import PAGE_DIGITS, Match
 from ....errors import ClipError, VidmemError
 from ...decide.review import contents_of
@@ -35,8 +35,8 @@ FLOWS_AT_ONCE = 32
 """Clips whose optical flow is opened together. Each opening reads the tables of all shards of a set."""
 
 
-def add_wofs(run: Run, rows: Sequence[SampleRow]) -> None:
-    """Give the samples their best matches by WOFS-k, if that is shown beside the verdict's metric."""
+def add_wofs(run: Run, rows: Sequence[SampleRow], shown: Collection[str]) -> None:
+    """Give the samples their best matches by WOFS-k, if that is stated. A match names its item only if that is `shown`."""
     if metric_of(run.settings["motion"]["metric"]).companion != WOFS:
         return
     best = {}
@@ -44,18 +44,13 @@ def add_wofs(run: Run, rows: Sequence[SampleRow]) -> None:
         scores = run.scores(f"generated-{model}")
         pairs = pairs_of_scores(scores[scores["metric"] == WOFS], "motion")
         for pair in pairs[pairs["score"].notna() & (pairs["source"] != "")].itertuples():
-            best[model, pair.sample] = Match(source=pair.source, score=pair.score)
+            best[model, pair.sample] = Match(source=pair.source if pair.source in shown else "", score=pair.score)
     for row in rows:
         row.wofs = best.get((row.model, row.sample))
 
 
-def sources_of(rows: Iterable[SampleRow]) -> set[str]:
-    """The ids of the training items in the pairs of some samples."""
-    return {pair.match.source for row in rows for pair in row.pairs}
-
-
 def add_files(run: Run, rows: Sequence[SampleRow], items: Sequence[Data], page: Path) -> None:
-    """Give samples and matched training items their `file_is`: the digest of their `content`, and what SourceFiles says."""
+    """Give samples and training items their `file_is`: the digest of their `content`, and what SourceFiles says."""
     files = SourceFiles(page)
 
     def described(name: str, clip_ids: Iterable[str]) -> Iterator[tuple[str, Data]]:
@@ -68,10 +63,7 @@ def add_files(run: Run, rows: Sequence[SampleRow], items: Sequence[Data], page: 
         samples = {row.sample: row for row in rows if row.model == model}
         for sample, file_is in described(f"generated-{model}", samples):
             samples[sample].file_is = file_is
-    sources = sources_of(rows)
-    matched = {
-        item["clip_id"]: item for item in items if item["clip_id"] in sources or any(item[f"{kind}_times"] for kind in KINDS)
-    }
+    matched = {item["clip_id"]: item for item in items}
     for corpus in run.corpora:
         for source, file_is in described(f"corpus-{corpus}", matched):
             matched[source]["file_is"] = file_is
@@ -116,8 +108,11 @@ def in_review_order(rows: Sequence[SampleRow]) -> list[tuple[SampleRow, PagePair
     return pairs
 
 
-def shown_pairs(run: Run, pairs: Sequence[tuple[SampleRow, PagePair]]) -> Iterator[Shown]:
-    """What the viewer plays of some pairs. Each pair gets its `other`, the next closest training item."""
+def shown_pairs(run: Run, pairs: Sequence[tuple[SampleRow, PagePair]], shown: Collection[str]) -> Iterator[Shown]:
+    """What the viewer plays of some pairs.
+
+    A pair gets its `other`, the next closest training item, if that is `shown` anyway or keeps the pair from being a copy.
+    """
     encoder = metric_of(run.settings["motion"]["metric"]).encoder
     matches = [pair.match for _, pair in pairs]
 
@@ -164,12 +159,18 @@ def shown_pairs(run: Run, pairs: Sequence[tuple[SampleRow, PagePair]]) -> Iterat
             ranked = searched(match.model, match.kind).get(match.sample, ())
             versions = run.matched_sources(match.model).versions.get(match.source, Versions((match.source,)))
             same = set(map(video_of, versions.members))
-            if other := next((hit for hit in ranked if video_of(hit.reference) not in same), None):
+            other = next((hit for hit in ranked if video_of(hit.reference) not in same), None)
+            if other and (other.reference in shown or match.contested):
                 pair.other = other.reference, round(other.score, PAGE_DIGITS)
                 video = side(corpus, other.reference, 0, 0).video
                 sides.append(Side(video, video.start_s + other.reference_frame / (video.fps or 1), 0.0))
             glimpse = _repeats(row, match) or not (match.flagged or _shows_scene(match))
-            yield Shown("/".join([match.model, match.sample, match.source, match.kind]), sides, length_s, glimpse)
+            yield Shown(key_of(row, pair), sides, length_s, glimpse)
+
+
+def key_of(row: SampleRow, pair: PagePair) -> str:
+    """The key of a pair in the viewer."""
+    return "/".join([row.model, row.page_id, pair.match.source, pair.match.kind])
 
 
 def timelines(run: Run, matches: Iterable[Match]) -> list[Data]:

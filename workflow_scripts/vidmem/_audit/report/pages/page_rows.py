@@ -1,30 +1,30 @@
-"""The rows that the report page shows: one for each sample, each training clip, each model and each label."""
+"""The rows that the report page shows: one for each sample, each training item of a pair, each model and each label."""
 
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from types import MappingProxyType
 from typing import Any
 
 import pandas as pd
 
+from ...._base.identity import hash_text
 from ...._base.reasons import Code
 from ...._datasets.sample_provenance import file_of
 from ...._metrics.registry import KINDS
 from ...._records.match import PAGE_DIGITS, Match
 from ...._records.verdict import Verdict
-from ...calibrate.labels import label_rows_of
+from ...calibrate.labels import DECISIONS, label_rows_of
 from ...verify.grades import SCENE
 from ..phrases import match_sentence
+from ..privacy import PrivateSamples
+from ..sample_names import WITHHELD
 
 Data = dict[str, Any]
 """A part of the JSON that the page embeds, and that page/page.js reads."""
-ITEM_NAMES = {"source": "dataset"} | {
-    f"{kind}_{column}": f"{kind}_{name}"
-    for kind in KINDS
-    for column, name in {"generated": "sample", "generated_s": "sample_s", "training_s": "source_s"}.items()
-}
+ITEM_NAMES = {"source": "dataset"}
 """Column of tables/clips.csv -> its name in the page's data, where the two differ."""
 
 
@@ -69,6 +69,7 @@ class SampleRow:
         counted: kind -> the pair that stands for the sample in the rates. A kind by which it has no score is absent.
         more: its flagged or decided pairs with further training items.
         wofs: its best match by WOFS-k, where that is shown beside the verdict's metric.
+        is_private: whether its id tells of an item that the page does not show; see privacy.py.
         file_is: what the viewer knows of its file; see add_files.
     """
 
@@ -83,6 +84,12 @@ class SampleRow:
     more: list[PagePair] = field(default_factory=list)
     wofs: Match | None = None
     file_is: Data = field(default_factory=dict)
+    is_private: bool = False
+
+    @property
+    def page_id(self) -> str:
+        """What the page's data has in place of its id."""
+        return hash_text(self.sample)[:16] if self.is_private else self.sample
 
     @property
     def pairs(self) -> list[PagePair]:
@@ -91,7 +98,7 @@ class SampleRow:
 
     def to_page(self) -> Data:
         """Its row in the page's data. The counted pairs stand under their kinds, and are None without a score."""
-        about = {name: getattr(self, name) for name in ("model", "sample", "sample_file", "prompt", "split", "reason")}
+        about = {name: getattr(self, name) for name in ("model", "sample_file", "prompt", "split", "reason")}
         counted = {kind: self.counted[kind].to_page() if kind in self.counted else None for kind in KINDS}
         optional = {
             "name": self.name,
@@ -99,7 +106,7 @@ class SampleRow:
             "wofs": self.wofs and self.wofs.to_page(),
             "file_is": self.file_is,
         }
-        return about | counted | {key: value for key, value in optional.items() if value}
+        return about | {"sample": self.page_id} | counted | {key: value for key, value in optional.items() if value}
 
 
 def span_of(match: Match) -> list[float]:
@@ -115,8 +122,21 @@ def place_in_words(match: Match) -> str:
     )
 
 
+def sources_shown(matches: Iterable[Match]) -> dict[str, str]:
+    """Id -> name, of the training items in the pairs that rows_of_samples makes of some matches."""
+    shown = (match for match in matches if _is_counted(match) or match.flagged or match.decision)
+    return {match.source: match.source_name for match in shown if match.source}
+
+
+def _is_counted(match: Match) -> bool:
+    return match.counted and not math.isnan(match.score)
+
+
 def rows_of_samples(
-    samples: Mapping[str, pd.DataFrame], matches: Iterable[Match], names: Mapping[tuple[str, str], str]
+    samples: Mapping[str, pd.DataFrame],
+    matches: Iterable[Match],
+    names: Mapping[tuple[str, str], str],
+    private: PrivateSamples = MappingProxyType({}),
 ) -> list[SampleRow]:
     """A row for every sample, with its pairs.
 
@@ -131,9 +151,10 @@ def rows_of_samples(
             sample=clip.clip_id,
             sample_file=file_of(clip.provenance),
             name=names.get((model, clip.clip_id), ""),
-            prompt=clip.caption,
+            prompt=clip.caption and (private.get((model, clip.clip_id), clip.caption) or WITHHELD),
             split=clip.split,
             reason=clip.reason,
+            is_private=(model, clip.clip_id) in private,
         )
         for model, clips in samples.items()
         for clip in clips.sort_values("clip_id").itertuples()
@@ -141,7 +162,7 @@ def rows_of_samples(
     for segments in _segments_of_pairs(matches):
         strongest = segments[0]
         row = rows[strongest.model, strongest.sample]
-        if counted := next((match for match in segments if match.counted and not math.isnan(match.score)), None):
+        if counted := next(filter(_is_counted, segments), None):
             row.counted[counted.kind] = PagePair(counted, segments)
         elif strongest.flagged or strongest.decision:
             row.more.append(PagePair(strongest, segments))
@@ -163,20 +184,13 @@ def _falling(score: float) -> float:
 
 
 def rows_of_items(training: pd.DataFrame) -> list[Data]:
-    """What the page says of every training item.
+    """What the page says of some training items.
 
     Args:
         training: rows of tables/clips.csv.
     """
-    training = training.rename(columns=ITEM_NAMES)
-    closest = [f"{kind}_{name}" for kind in KINDS for name in ("score", "threshold", "model", "sample", "times")]
-    shown = training[["clip_id", "dataset", "file", "start_s", "caption", "copies", "answer", *closest]].round({"start_s": 3})
-    items = shown.astype(object).where(shown.notna(), None).to_dict("records")
-    # Only a matched item needs what the viewer shows of its pair. A large corpus would fill the page.
-    of_pair = training.filter(regex="_(source_s|sample_s|verified)$").apply(pd.to_numeric, errors="coerce").fillna(0)
-    pairs = (dict(zip(of_pair.columns, values)) for values in of_pair.to_numpy().tolist())
-    is_matched = training[[f"{kind}_times" for kind in KINDS]].any(axis=1)
-    return [item | pair if matched else item for item, pair, matched in zip(items, pairs, is_matched)]
+    shown = training[["clip_id", "source", "file", "start_s", "caption", "copies"]].rename(columns=ITEM_NAMES)
+    return shown.round({"start_s": 3}).astype(object).where(shown.notna(), None).to_dict("records")
 
 
 def rows_to_fix(to_fix: Iterable[Mapping[str, Any]]) -> list[Data]:
@@ -205,3 +219,8 @@ def clips_of_models(rows: Iterable[Mapping[str, Any]], verdict: Verdict) -> dict
 def labels_for_viewer(path: str | None) -> list[tuple[str, ...]]:
     """Both names, label and kind of each row of a file of labels. The viewer saves them again, so that one file has all."""
     return [row[1:] for row in label_rows_of(path)] if path else []
+
+
+def labels_of_shown(labels: Iterable[tuple[str, ...]], ids: Collection[str]) -> list[tuple[str, ...]]:
+    """Those labels_for_viewer that name their clips by content, or by one of some ids, which may follow a set."""
+    return [row for row in labels if row[2] in DECISIONS or all(name.rpartition("/")[2] in ids for name in row[:2])]

@@ -7,7 +7,7 @@ import gzip
 import json
 import re
 from collections.abc import Mapping
-from functools import cache
+from functools import cache, partial
 from pathlib import Path
 from typing import Any
 
@@ -18,7 +18,7 @@ from ...._base.text import DIRECTION_MARKS, clock, percent, short_name
 from ...._metrics.registry import METRICS
 from ..answer_words import answer_text, page_answer, pooled_label
 from ..closest_pairs import strongest_of
-from ..notes import merged_notes, notes_on, steps_question
+from ..notes import merged_notes, notes_to_send, steps_question
 from ..phrases import THREE_WORDS, THREE_WORDS_INTRODUCTION, is_of_images, match_sentence, region_sentence
 from ..statement import out_of_scope
 from ..summary import common_to, notes_of, thresholds_in_words
@@ -85,9 +85,9 @@ def _environment() -> jinja2.Environment:
     environment.filters |= {"strongest": strongest_of, "place": match_sentence, "region_sentence": region_sentence}
     environment.filters |= {"to_review": to_review, "short_name": short_name, "pooled_label": pooled_label}
     environment.filters |= {"answer": page_answer, "rates": rates_of, "advice": advice, "over_training": over_training}
-    environment.filters |= {"answer_text": answer_text, "notes": notes_on, "steps_question": steps_question, "packed": packed}
-    environment.filters |= {"merged_notes": merged_notes, "note_texts": notes_of, "common": common_to}
-    environment.filters |= {"thresholds": thresholds_in_words, "out_of_scope": out_of_scope}
+    environment.filters |= {"answer_text": answer_text, "notes": notes_to_send, "steps_question": steps_question}
+    environment.filters |= {"merged_notes": partial(merged_notes, to_send=True), "note_texts": notes_of, "common": common_to}
+    environment.filters |= {"thresholds": thresholds_in_words, "out_of_scope": out_of_scope, "packed": packed}
     environment.tests["of_images"] = is_of_images
     environment.filters["counted"] = lambda prompted: "prompts" if prompted else "samples"
     environment.filters["script"] = lambda name: jinja2.utils.markupsafe.Markup((PAGE / name).read_text(encoding="utf-8"))

@@ -17,7 +17,7 @@ from ..exhibits.calibration import CONFIGURED
 from ..exhibits.detection import steps_read
 from ..exhibits.table_words import CHANCE_AUC, below_chance_note
 from ..rate_tables import HELD_OUT
-from ..statement import duplication_words, prompts_asked, repeated
+from ..statement import duplication_words, prompts_asked
 
 
 def findings(
@@ -26,36 +26,35 @@ def findings(
     models: Mapping[str, Mapping[str, Any]],
     metrics: Mapping[str, str],
     inversions: Mapping[str, str],
-    counts: Sequence[CorpusCounts] | None = None,
+    counts: Sequence[CorpusCounts] = (),
 ) -> dict[str, Any]:
     """Sentences by the part of the page that they stand in; 'held_out' and 'prompted' have those of each model.
 
     Args:
         tables: shares (table 2), calibration, copies, detection (table 3); where made, mitigation and inversion (its images).
-        training: table of training_rows.
+        training: the rows of training_rows that the page shows.
         models: model -> its label, and whether it takes a prompt.
         metrics: kind -> metric of the verdict; without motion for an audit of images.
         inversions: inversion -> its name for people.
-        counts: those of all corpora, if `training` has only their matched items.
+        counts: those of all corpora.
     """
     labels = {name: about["label"] for name, about in models.items()}
     return {
         "held_out": {name: held_out_prompts(tables["shares"], name) for name in models},
         "prompted": {name: prompts_asked(tables["shares"], name) for name, about in models.items() if about["prompted"]},
-        "repeated": duplication_words(sum((one.copies for one in counts), Counter())) if counts else repeated(training),
+        "repeated": duplication_words(sum((one.copies for one in counts), Counter())),
         "copied": copied_most(training),
         "calibration": calibrated(tables["calibration"], tables["shares"], metrics),
         "copies": copies_found(tables["copies"], labels),
         "detection": detected(tables["detection"], labels) + later_steps_below_chance(tables["detection"], labels),
         "mitigation": mitigated(tables["mitigation"], labels) if "mitigation" in tables else [],
         "inversion": inverted(tables["inversion"], inversions) if "inversion" in tables else [],
-        "lacking": not_measured(tables, training[:0] if counts else training, models, [*metrics]),
+        "lacking": not_measured(tables, models, [*metrics]),
     }
 
 
 def not_measured(
     tables: Mapping[str, pd.DataFrame],
-    training: pd.DataFrame,
     models: Mapping[str, Mapping[str, Any]],
     kinds: Sequence[str] = KINDS,
 ) -> list[str]:
@@ -72,8 +71,6 @@ def not_measured(
         ]
         parts += [] if name in done or not about["prompted"] else ["No mitigation was configured."]
         said += [f"{about['label']}: {part}" for part in parts]
-    if "motion" in kinds and (lost := int(training["motion_score"].isna().sum())):
-        said.append(f"{lost} of {len(training)} training items have no motion score; “Search the training data” says why.")
     return said
 
 

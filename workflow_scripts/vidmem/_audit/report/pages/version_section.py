@@ -1,48 +1,48 @@
-"""The section of the report page that shows the versions of memorized training items."""
+"""The parts of the report page on the versions of memorized training items. It counts them, and names only the matched file."""
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from itertools import islice
 from typing import Any
 
+import pandas as pd
+
+from ...._records.verdict import Verdict
 from ...decide.results import Results
-from ..version_rows import OVERLAP, UNTESTED, versions_table
-from .previews import Address
-from .thumbnails import FrameId, thumbnails_of
+from ..version_rows import UNTESTED, versions_table
 
-SIDE = 112
-"""Pixels along the longer side of an image."""
 MAX_GROUPS = 24
-MAX_IMAGES = 12
-"""So many groups are shown, each with so many of its files. Together they take about 1 MB."""
 
 
-def version_parts(run: Results, address: Address, threads: int) -> list[dict[str, Any]]:
-    """Groups of versions_table. Each has `files`, with a name and an image, which is None if the file is lost."""
+def version_parts(run: Results, verdict: Verdict, shown: Mapping[str, str]) -> dict[str, Any]:
+    """The `versions` of the page, which are groups of versions_table, and the names of each model's `exposed` sources.
+
+    Args:
+        shown: id -> name, of the training items in the pairs of the page.
+    """
     table = versions_table(run)
     groups = (
-        (model, rows[rows["relation"] != OVERLAP])
-        for (model, name), rows in table.groupby(["model", "matched_id"], sort=False)
-        if run.matched_sources(model).versions[name].n_files > 1
-    )
-    parts = []
-    for number, (model, rows) in enumerate(islice(groups, MAX_GROUPS)):
-        corpus = f"corpus-{run.models[model]['corpus']}"
-        videos = {name: run.frames.recording(corpus, name) for name in rows["training_id"][:MAX_IMAGES]}
-        frames = [FrameId(corpus, name, video.frames // 2 if video else 0) for name, video in videos.items()]
-        images = {
-            frame: address(f"version-{number}-{place}{thumbnail['ending']}", thumbnail["bytes"].tobytes())
-            for place, (frame, thumbnail) in enumerate(thumbnails_of(run.frames, frames, SIDE, threads).items())
+        {
+            "label": run.models[model]["label"],
+            "file": rows["training_file"].iloc[0],
+            "samples": int(rows["samples"].iloc[0]),
+            "count": count,
+            "has_more": bool((rows["relation"] == UNTESTED).any()),
         }
-        parts.append(
-            {
-                "label": run.models[model]["label"],
-                "samples": int(rows["samples"].iloc[0]),
-                "count": run.matched_sources(model).versions[frames[0].clip_id].n_files,
-                "source": rows["training_source"].iloc[0],
-                "n_untested": int((rows["relation"] == UNTESTED).sum()),
-                "files": list(zip(rows["training_file"], map(images.get, frames))),
-                "n_hidden": len(rows) - len(frames),
-            }
-        )
-    return parts
+        for (model, name), rows in table.groupby(["model", "matched_id"], sort=False)
+        if (count := run.matched_sources(model).versions[name].n_files) > 1
+    )
+    return {"versions": list(islice(groups, MAX_GROUPS)), "exposed": _exposed_names(verdict, table, shown)}
+
+
+def _exposed_names(verdict: Verdict, versions: pd.DataFrame, shown: Mapping[str, str]) -> dict[str, str]:
+    """Name of an exposed source -> what the page calls it instead, if it is named after a file that is not shown."""
+    hidden = {*versions["training_file"], *versions["training_id"]} - {*shown, *shown.values()}
+    names = {}
+    for model in verdict["models"].values():
+        for source in model["content"]["memorized"]["sources"] if "memorized" in model["content"] else ():
+            files = [shown[item] for item in source["training"] if item in shown]
+            if source["name"] in hidden or not files:
+                names[source["name"]] = files[0] if files else "a further source"
+    return names

@@ -1,5 +1,5 @@
 withData((data) => {
-  const PRINTED = 1000;  // rows and clips that a print shows at most
+  const PRINTED = 1000;  // rows that a print shows at most
   const KINDS = ["content", "motion"];
   const SPLITS = {member: "a training video", image: "a training image", heldout: "a held-out item", "": "no known item"};
   const byId = (id) => document.getElementById(id);
@@ -48,7 +48,7 @@ withData((data) => {
       : rare_scene ? "Few training files show this scene. The sample is memorized if they come from one recording or person."
       : scene ? "The pixels show one scene, but no copy." : !match.flagged || kind !== "content" ? ""
       : !tested ? "It is flagged by its score. Its pixels were not tested." : "It is flagged by its score, but the pixels verify no copy.";
-    const wofs = kind === "motion" && row.wofs ? `Score by wofs_k (not used for the verdict): ${score(row.wofs)} against ${named(row.wofs.source, fileOf(row.wofs.source))}.` : "";
+    const wofs = kind === "motion" && row.wofs ? `Score by wofs_k (not used for the verdict): ${score(row.wofs)} against ${named(row.wofs.source, fileOf(row.wofs.source)) || "another training item"}.` : "";
     const other = match.other ? [{...trainingSide(match.other[0], "nearest other"), note: `score ${match.other[1].toFixed(2)}`}] : [];
     return {
       key: [row.model, row.sample, match.source, kind].join("/"), rank: match.rank ?? 1e6 - match.score - 2 * Boolean(match.flagged), kind, finding, score: match.score,
@@ -167,39 +167,6 @@ withData((data) => {
   byId("next").addEventListener("click", () => { state.page += 1; show(); });
   update();
 
-  // Is my clip in there?
-  const byTimes = [...data.clips].sort((a, b) => b.content_times + b.motion_times - a.content_times - a.motion_times || compare(a.clip_id, b.clip_id));
-  let most = 5;
-  const nearest = (clip, kind) => {
-    const row = rowOf.get(`${clip[`${kind}_model`]}/${clip[`${kind}_sample`]}`);
-    if (!row) return [];
-    const text = `${kind}: ${clip[`${kind}_score`].toFixed(3)} (threshold ${+Number(clip[`${kind}_threshold`]).toFixed(3) || "none"}), ${sampleName(row)}, ${label(row.model)} `;
-    const match = {
-      source: clip.clip_id, score: clip[`${kind}_score`], flagged: clip[`${kind}_times`] > 0, verified: kind === "content" && clip.content_verified > 0,
-      span: [clip[`${kind}_source_s`] || 0, clip[`${kind}_sample_s`] || 0, 0, 1],
-    };
-    const pair = () => byKey.get([row.model, row.sample, clip.clip_id, kind].join("/")) || pairOf(row, kind, match);
-    return [make("br"), text, act("Show the pair", "", () => view(pair()))];
-  };
-  const search = () => {
-    const fits = finds(byId("clip-text").value), shown = state.printing ? PRINTED : most;
-    const found = byTimes.filter((clip) => fits([clip.clip_id, clip.file], [clip.caption]));
-    byId("clips-found").textContent = found.length ? `${found.length} of ${data.clips.length} training items, most often matched first`
-      : `None of the ${data.clips.length} training items has this name. To search with a video or an image, run: vidmem find FILE [AUDIT.yaml]`;
-    byId("clips-more").hidden = found.length <= shown;
-    byId("clips-unprinted").textContent = found.length > PRINTED ? `${found.length - PRINTED} further items are not printed.` : "";
-    byId("clips").replaceChildren(...found.slice(0, shown).map((clip) => {
-      const item = make("li");
-      item.append(make("strong", named(clip.clip_id, placeOf(clip))), make("br"), clip.answer, make("br"));
-      item.append(make("span", [clip.caption, clip.copies > 1 && `copies in training: ${clip.copies}`].filter(Boolean).join("; "), "quiet"));
-      item.append(...KINDS.flatMap((kind) => nearest(clip, kind)));
-      return item;
-    }));
-  };
-  byId("clip-text").addEventListener("input", () => { most = 5; search(); });
-  byId("clips-more").addEventListener("click", () => { most += 100; search(); });
-  search();
-
   // A print has the rows of all pages, and what is folded is open.
   const folded = [...document.querySelectorAll("details")];
   const unfold = () => {
@@ -217,7 +184,6 @@ withData((data) => {
       part.open = on || part.dataset.open === "true";
     }
     show();
-    search();
   };
   addEventListener("beforeprint", () => print(true));
   addEventListener("afterprint", () => print(false));

@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 import pandas as pd
 
-from vidmem._audit.report.exhibits.sample_names import found_with_names, sample_names, training_with_names, verdict_with_names
+from vidmem._audit.report.sample_names import found_with_names, sample_names, training_with_names, verdict_with_names
 from vidmem._base.clip_table import clip_row, clip_table
 
 SEED = 2**63 - 1
@@ -24,13 +24,18 @@ def test_a_name_has_the_prompt_on_one_short_line_and_every_digit_of_the_seed():
     assert sample_names(RUN) == {("text", "p-s0"): f"“a cat {'x' * 54}…”, seed {SEED}", ("plain", "p-s0"): "seed 0"}
 
 
-def test_the_answer_on_a_training_item_names_each_sample_once():
-    row = {"answer": "Its content is memorized: p-s1 reaches 0.90. Its motion: not found, the closest is p-s0 at 0.10."}
+def test_a_private_sample_is_named_without_its_prompt():
+    assert sample_names(RUN, {("text", "p-s0"): ""})["text", "p-s0"] == f"caption withheld, seed {SEED}"
+    found = pd.DataFrame({"set": "generated-files", "clip_id": ["f-s0"], "file": "a.mp4", "caption": "a dog"})
+    (row,) = found_with_names(found, {}, {("files", "f-s0"): ""}).to_dict("records")
+    assert (row["clip_id"], row["caption"]) == ("a.mp4", "")
+
+
+def test_a_training_item_names_its_nearest_samples():
+    row = {}
     for kind, sample in (("content", "p-s1"), ("motion", "p-s0")):
         row |= {f"{kind}_model": "m", f"{kind}_generated": sample, f"{kind}_generated_file": ""}
     (named,) = training_with_names(pd.DataFrame([row]), NAMES).to_dict("records")
-    assert "memorized: “a p-s0 b”, seed 2 reaches 0.90." in named["answer"]
-    assert "closest is “p-s1”, seed 1 at 0.10." in named["answer"]
     assert (named["content_generated"], named["content_generated_file"]) == ("p-s1", "“a p-s0 b”, seed 2")
 
 

@@ -9,19 +9,23 @@ import json
 from collections.abc import Mapping
 from copy import deepcopy
 from dataclasses import replace
-from typing import Any
+from types import MappingProxyType
 
 import pandas as pd
 
-from ...._base.text import on_one_line
-from ...._metrics.registry import KINDS
-from ...._records.match import Match
-from ...._records.verdict import Verdict
-from ..closest_pairs import parts_with_matches, strongest_of
-from .run import Run
+from ..._base.text import on_one_line
+from ..._metrics.registry import KINDS
+from ..._records.match import Match
+from ..._records.verdict import Verdict
+from ..decide.results import Results
+from .closest_pairs import parts_with_matches, strongest_of
+from .privacy import PrivateSamples
 
 PROMPT_LETTERS = 60
 """Longest part of a prompt in a name. The viewer and the table of samples show all of it beside the name."""
+
+WITHHELD = "caption withheld"
+"""Stands for a prompt that is the caption of an item which a page does not show."""
 
 SampleNames = Mapping[tuple[str, str], str]
 """Model and id of a sample -> its name, which is untrusted text."""
@@ -38,14 +42,18 @@ def sample_name(prompt: str, seed: int) -> str:
     return ", ".join(filter(None, parts))
 
 
-def sample_names(run: Run) -> SampleNames:
-    """The names of all samples of a run that were generated here."""
+def sample_names(run: Results, private: PrivateSamples = MappingProxyType({})) -> SampleNames:
+    """The names of all samples of a run that were generated here. A `private` one always has a name, in place of its id."""
     names = {}
     for model, about in run.models.items():
         for clip in run.clips(f"generated-{model}").itertuples():
-            is_supplied = json.loads(clip.provenance).get("kind") == "files"
-            if not is_supplied and (name := sample_name(clip.caption if about["prompted"] else "", clip.seed)):
-                names[model, clip.clip_id] = name
+            key = model, clip.clip_id
+            prompt = private.get(key, clip.caption)
+            name = sample_name(prompt if about["prompted"] else "", clip.seed)
+            if key in private and not prompt:
+                name = ", ".join(filter(None, [WITHHELD if clip.caption else "no prompt", name]))
+            if name and json.loads(clip.provenance).get("kind") != "files":
+                names[key] = name
     return names
 
 
@@ -62,24 +70,23 @@ def with_names(table: pd.DataFrame, names: SampleNames, model: str, sample: str,
 
 
 def training_with_names(training: pd.DataFrame, names: SampleNames) -> pd.DataFrame:
-    """The table of training_rows with names, also in the sentences of its column `answer`."""
+    """The table of training_rows with the names of its nearest samples."""
     for kind in KINDS:
         training = with_names(training, names, f"{kind}_model", f"{kind}_generated", f"{kind}_generated_file")
-    kinds = [kind for kind in (*KINDS, "regions") if f"{kind}_generated" in training]
-
-    def answer(row: Mapping[str, Any]) -> str:
-        keys = [(str(row[f"{kind}_model"]), row[f"{kind}_generated"]) for kind in kinds]
-        by_id = {key[1]: names[key] for key in keys if key in names}
-        # Word by word, because a prompt may hold the id of another sample.
-        return " ".join(by_id.get(word, word) for word in row["answer"].split(" "))
-
-    return training.assign(answer=[*map(answer, training.to_dict("records"))])
+    return training
 
 
-def found_with_names(found: pd.DataFrame, names: SampleNames) -> pd.DataFrame:
-    """The rows of found_rows with names in place of the ids of generated samples."""
-    by_set = {(f"generated-{model}", clip_id): name for (model, clip_id), name in names.items()}
-    return with_names(found, by_set, "set", "clip_id", "clip_id")
+def found_with_names(found: pd.DataFrame, names: SampleNames, private: PrivateSamples = MappingProxyType({})) -> pd.DataFrame:
+    """The rows of found_rows with names in place of the ids of generated samples, and without the `private` prompts."""
+
+    def by_set(texts: SampleNames) -> SampleNames:
+        return {(f"generated-{model}", clip_id): text for (model, clip_id), text in texts.items()}
+
+    if hidden := by_set(private):
+        found = with_names(found, hidden, "set", "clip_id", "caption")
+        files = found["file"].where([key in hidden for key in zip(found["set"], found["clip_id"])], "")
+        found = found.assign(clip_id=files.where(files != "", found["clip_id"]))
+    return with_names(found, by_set(names), "set", "clip_id", "clip_id")
 
 
 def verdict_with_names(verdict: Verdict, names: SampleNames) -> Verdict:
