@@ -102,6 +102,13 @@ def test_shortcuts_and_typing_in_a_menu_decide_nothing(page):
     assert (n_decided(page), page.input_value("#pairs-title")) == (0, "same scene")
 
 
+def test_typing_in_a_menu_that_the_mouse_has_opened_decides_nothing(page):
+    page.click("#pairs-title")
+    page.keyboard.type("same sc", delay=100)
+    press_slowly(page, "Enter")
+    assert (n_decided(page), page.input_value("#pairs-title")) == (0, "same scene")
+
+
 @pytest.mark.parametrize("selector", ["#viewer", "#stage"])
 def test_keys_decide_nothing_while_the_frames_are_out_of_sight(page, selector):
     page.evaluate("document.body.style.paddingBottom = '2000px'")

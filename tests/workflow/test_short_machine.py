@@ -115,7 +115,7 @@ def test_a_file_that_states_an_absurd_size_is_damaged_unless_memory_is_short(tmp
 def test_a_run_says_once_that_the_cache_of_its_jobs_has_stopped(patches, processes, project, run, tmp_path):
     folder = project()
     for number in range(16):
-        (tmp_path / f"{number:02d}.lock").mkdir()
+        (tmp_path / f"entries-{number:02d}.lock").mkdir()
     shards = [f"results/smoke/data/corpus-tiny/{shard}.descriptors.npy" for shard in range(2)]
     variables = {"VIDMEM_CACHE": str(tmp_path), "VIDMEM_PATCHES": patches}  # without them each job has its own process
     said = run(folder, "--cores", "1", *shards, *SMOKE, "--config", "shards=2", **variables).stderr

@@ -250,17 +250,8 @@ def prompts_asked(shares: pd.DataFrame, model: str) -> list[str]:
     return [f"{known}{f'; {other} describe no known item' if other else ''}."] if total else []
 
 
-def repeated(training: pd.DataFrame) -> list[str]:
-    """How often training saw a clip, where the corpus lists copies.
-
-    Args:
-        training: table of training_rows.
-    """
-    return duplication_words(Counter(training["copies"] if len(training) else ()))
-
-
 def duplication_words(copies: Counter[int]) -> list[str]:
-    """What `repeated` says, from the number of training items by their copies."""
+    """How often training saw an item, where the corpus lists copies, from the number of training items by their copies."""
     most = int(max(copies, default=0))
     if most < 2:
         return []

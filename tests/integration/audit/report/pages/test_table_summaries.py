@@ -1,6 +1,7 @@
 """The sentences beside the figures of the report page, against tables whose numbers are counted by hand."""
 
 import re
+from collections import Counter
 
 import numpy as np
 import pandas as pd
@@ -18,7 +19,7 @@ from vidmem._audit.report.pages.table_summaries import (
     not_measured,
 )
 from vidmem._audit.report.rate_tables import HELD_OUT
-from vidmem._audit.report.statement import prompts_asked, repeated
+from vidmem._audit.report.statement import duplication_words, prompts_asked
 
 LABELS = {"m": "Model M"}
 
@@ -132,11 +133,11 @@ def test_the_head_says_what_the_prompts_describe_and_how_often_clips_were_seen()
     (told,) = prompts_asked(shares, "n")
     assert_states(told, "0 of its 4", "training items", "4", "no known item")
     assert "held-out" not in told
-    assert repeated(pd.DataFrame({"copies": [1, 64, 4]}))[0].startswith(
+    assert duplication_words(Counter([1, 64, 4]))[0].startswith(
         "2 of 3 training items were duplicated in training, up to 64 times."
     )
-    assert repeated(pd.DataFrame({"copies": [1, 1]})) == []
-    assert repeated(pd.DataFrame({"copies": []})) == []
+    assert duplication_words(Counter([1, 1])) == []
+    assert duplication_words(Counter()) == []
 
 
 def test_what_has_no_number_is_listed():
