@@ -3,7 +3,6 @@
 from functools import cache
 from unittest import mock
 
-import av
 import cv2
 import numpy as np
 import pytest
@@ -12,6 +11,7 @@ from skimage import data
 
 import takes
 from long_videos import FPS, seconds, write
+from sounding_videos import melody, with_tracks
 from vidmem._audit.extract.indexing import Features
 from vidmem._audit.footage import detail
 from vidmem._audit.footage import versions as versions_module
@@ -99,7 +99,6 @@ WORSE = {
     "shrunk without a filter": (detail.BLURRED, lambda image: image.resize((180, 120), Image.NEAREST)),
     "blurred": (detail.BLURRED, lambda image: image.filter(ImageFilter.GaussianBlur(1))),
     "upscaled": (detail.UPSCALED, lambda image: image.resize((720, 480), Image.LANCZOS)),
-    "sharpened": (detail.SHARPENED, lambda image: image.filter(ImageFilter.UnsharpMask(1.5, 120, 0))),
     "grey": (versions_module.GREY, ImageOps.grayscale),
     "palette": (versions_module.PALETTE, lambda image: image.convert("P")),
     "cropped": (versions_module.CROP, lambda image: image.crop((20, 0, 360, 240))),
@@ -115,8 +114,72 @@ def test_the_original_image_wins(tmp_path, kind):
 def test_a_compressed_image_loses_and_bars_lose_nothing(tmp_path):
     original, padded = saved(tmp_path, PHOTOGRAPH, ImageOps.expand(PHOTOGRAPH, (0, 40), "white"))
     PHOTOGRAPH.save(tmp_path / "small.jpg", quality=30)
-    assert defects(original, tmp_path / "small.jpg") == ("", detail.COMPRESSED)
-    assert defects(original, padded) == ("", "")
+    assert defects(original, tmp_path / "small.jpg") == ("", versions_module.COMPRESSED)
+    assert defects(original, padded)[0] == ""
+
+
+def grainy(image):
+    return Image.fromarray(np.random.default_rng(0).normal(image, 6).clip(0, 255).astype(np.uint8))
+
+
+def softened(image):
+    return Image.blend(image, image.filter(ImageFilter.GaussianBlur(2)), 0.5)
+
+
+FILTERS = {
+    "sharpened": lambda image: image.filter(ImageFilter.UnsharpMask(1.5, 120, 0)),
+    "softened": softened,
+    "softened and shrunk": lambda image: softened(image).resize((240, 160), Image.LANCZOS),
+    "softened and upscaled": lambda image: softened(image).resize((540, 360), Image.LANCZOS),
+    "denoised": lambda image: Image.fromarray(cv2.bilateralFilter(np.asarray(image), 5, 30, 3)),
+    "grainy": grainy,
+    "upscaled and grainy": lambda image: grainy(image.resize((540, 360))),
+    "mirrored": ImageOps.mirror,
+}
+
+
+@pytest.mark.parametrize("kind", FILTERS)
+def test_no_filtered_image_replaces_its_original(tmp_path, kind):
+    assert defects(*saved(tmp_path, PHOTOGRAPH, FILTERS[kind](PHOTOGRAPH)))[1]
+
+
+@pytest.mark.parametrize("kind", ["sharpened", "softened", "denoised"])
+def test_no_filtered_video_replaces_its_original(tmp_path, kind):
+    frames = seconds("one", 3, 5)
+    filtered = np.stack([FILTERS[kind](Image.fromarray(frame)) for frame in frames])
+    assert defects(write(tmp_path / "a.mp4", frames), write(tmp_path / "b.mp4", filtered))[1]
+
+
+@pytest.mark.parametrize("lossy", ["b.jpg", "b.webp", "b.heic"])
+@pytest.mark.parametrize("lossless", ["a.png", "a.tiff", "a.webp"])
+def test_no_lossy_image_replaces_a_lossless_one_or_its_crop(tmp_path, lossless, lossy):
+    PHOTOGRAPH.save(tmp_path / lossy, quality=92)
+    for name, image in {lossless: PHOTOGRAPH, f"crop-{lossless}": PHOTOGRAPH.crop((20, 0, 360, 240))}.items():
+        image.save(tmp_path / name, lossless=True)
+        assert defects(tmp_path / name, tmp_path / lossy)[1]
+
+
+@pytest.mark.parametrize("quality", [40, 60, 75, 80, 90, 100])
+def test_no_later_jpeg_replaces_an_earlier_one(tmp_path, quality):
+    PHOTOGRAPH.save(first := tmp_path / "a.jpg", quality=70)
+    Image.open(first).save(tmp_path / "b.jpg", quality=quality)
+    Image.open(first).filter(ImageFilter.GaussianBlur(quality / 200)).save(tmp_path / "b.png")
+    assert defects(first, tmp_path / "b.jpg")[1]
+    assert defects(first, tmp_path / "b.png")[1]
+
+
+def test_equal_pixels_do_not_replace_depth_or_transparency(tmp_path):
+    pixels = np.array(PHOTOGRAPH)
+    pixels[:20] = 255
+    (plain,) = saved(tmp_path, Image.fromarray(pixels))
+    cv2.imwrite(str(tmp_path / "deep.png"), pixels[..., ::-1].astype(np.uint16) * 257)
+    Image.fromarray(np.dstack([pixels, np.uint8(255) * (pixels.min(axis=2) < 255)])).save(tmp_path / "clear.png")
+    assert defects(plain, tmp_path / "deep.png") == ("a version without the bit depth of", "")
+    for name, low_bits in {"deep.tiff": pixels, "flat.png": 0}.items():
+        cv2.imwrite(str(tmp_path / name), (pixels.astype(np.uint16) * 256 + low_bits)[..., ::-1])
+    assert defects(tmp_path / "deep.png", tmp_path / "deep.tiff") == ("", "")
+    assert all(defects(tmp_path / "deep.png", tmp_path / "flat.png"))
+    assert defects(plain, tmp_path / "clear.png") == ("a version without the transparency of", "")
 
 
 @pytest.mark.parametrize(
@@ -166,7 +229,7 @@ def test_a_thumbnail_loses_though_the_middle_is_out_of_focus(tmp_path):
 
 def test_an_image_is_compared_with_a_video_of_one_frame(tmp_path):
     frames = seconds("one", 3, 4)[:1]
-    assert defects(write(tmp_path / "a.mp4", frames), *saved(tmp_path, Image.fromarray(frames[0])))[1] == ""
+    assert defects(write(tmp_path / "a.mp4", frames), *saved(tmp_path, Image.fromarray(frames[0])))[0] == detail.LOSSIER
 
 
 @pytest.mark.parametrize("ending", ["fade", "freeze", "loop"])
@@ -251,6 +314,12 @@ def test_a_compilation_does_not_stand_for_its_clip(tmp_path):
     assert defects(*files) == (versions_module.EXCERPT, versions_module.COMPILATION)
 
 
+@pytest.mark.parametrize("margin_s", [0.375, -0.375])
+def test_cuts_near_the_ends_of_an_excerpt_make_no_compilation(tmp_path, margin_s):
+    excerpt = write(tmp_path / "clip.mp4", seconds("one", 3 - margin_s, 6 + margin_s))
+    assert defects(excerpt, write(tmp_path / "all.mp4", seconds("one", 1, 8))) == (versions_module.EXCERPT, "")
+
+
 def test_windows_overlap_though_no_sampled_frames_agree(tmp_path):
     frames = seconds("one", 0, 12)[::3]
     assert relation(write(tmp_path / "a.mp4", frames[:48]), write(tmp_path / "b.mp4", frames[15:])) == "overlap"
@@ -259,16 +328,7 @@ def test_windows_overlap_though_no_sampled_frames_agree(tmp_path):
 @pytest.mark.parametrize(("amplitude", "wanted"), [(0.3, "a version without the sound of"), (0.0, "")])
 def test_sound_counts_unless_it_is_silence(tmp_path, amplitude, wanted):
     mute = write(tmp_path / "mute.mp4", seconds("one", 3, 5))
-    with av.open(str(mute)) as source, av.open(str(tmp_path / "sound.mp4"), "w") as file:
-        video = file.add_stream_from_template(source.streams.video[0])
-        audio = file.add_stream("aac", rate=1000 * FPS, layout="mono")
-        tone = av.AudioFrame.from_ndarray(amplitude * np.sin(np.arange(32000, dtype=np.float32) / 5)[None], "fltp", "mono")
-        tone.sample_rate = audio.rate
-        file.mux([*audio.encode(tone), *audio.encode()])
-        for packet in (packet for packet in source.demux() if packet.size):
-            packet.stream = video
-            file.mux(packet)
-    assert defects(mute, tmp_path / "sound.mp4") == (wanted, "")
+    assert defects(mute, with_tracks(tmp_path / "sound.mp4", mute, amplitude * melody(0, 2))) == (wanted, "")
 
 
 def test_links_are_counted_through_folders_and_chains(tmp_path):

@@ -1,6 +1,7 @@
-"""Which of two versions of a frame has more real detail, by their spectra. Sharpening and upscaling add none.
+"""Whether one of two versions of a frame has real detail that the other lacks, by their spectra.
 
-The limits were chosen on reposts of nine files; benchmarks/reposts.py measures them on others.
+More contrast in the same detail proves nothing: sharpening one frame looks like softening the other, and adding grain like
+removing it. The limits were chosen on reposts of ten files; benchmarks/reposts.py measures them on others.
 """
 
 from __future__ import annotations
@@ -16,10 +17,9 @@ from ..._base.machine.faults import suppress_file_faults
 from .views import View, pixel_warp
 
 BLURRED = "less sharp than"
-SHARPENED = "a sharpened version of"
 UPSCALED = "an upscaled version of"
-COMPRESSED = "more compressed than"
-UNCLEAR = "perhaps a sharpened or a softened version of"
+LOSSIER = "perhaps softer or more compressed than"
+UNCLEAR = "perhaps a resized version of"
 PATCH_SIDE = 320
 """Most pixels along a side of the part of the larger frame that is examined."""
 MAX_SHIFT = 0.6
@@ -37,40 +37,25 @@ MIN_ALIASED_ZOOM = 1.9
 """Ratio from which shrinking without a filter can be told from upscaling without one."""
 MIN_FILTER_GAIN = 1.1
 """Factor between the shared MIDDLE detail of two frames from which a filter made it. Compression leaves it at 1."""
-MAX_SHARPENING_RISE, MIN_BLURRING_RISE = 2.7, 3.5
-"""See Spectra.rise. The gain of an unsharp mask levels off, and the loss of a blur keeps growing."""
-MIN_SHARPENED_COHERENCE = 0.75
+MIN_HELD_COHERENCE = 0.75
 """Correlation of the FINE detail from which the softer frame still holds it."""
-MAX_BLURRED_REST = 0.22
-"""Share of the FINE detail that a blurred frame keeps at most."""
-MIN_REAL_GAIN, MAX_UPSCALED_GAIN = 1.11, 1.04
-"""FINE gain of a larger frame over its shrunk copy, whose filter dims that band; and of an upscaled copy over its source."""
-MAX_UPSCALED_BEYOND, MAX_SHARPENED_BEYOND = 0.3, 0.4
+MIN_BLURRED_GAIN, MAX_BLURRED_REST = 2.0, 0.2
+"""FINE gain over a blurred frame, and the share of that detail which such a frame keeps at most."""
+MIN_SHRUNK_GAIN, MIN_SHRUNK_RISE = 1.11, 4
+"""FINE gain over a shrunk copy, whose filter dims that band; also as a power of the MIDDLE gain, which sharpening raises."""
+MIN_RESIZED_GAIN = 0.97
+"""MIDDLE gain of the larger frame below which more than resizing has happened."""
+MAX_UPSCALED_BEYOND, MAX_SHARPENED_BEYOND = 0.3, 0.5
 """See Spectra.beyond: the most that upscaling gives, without and with sharpening."""
-MIN_COMPRESSION_GAIN, MIN_SLIGHT_GAIN = 1.06, 1.004
-"""MIDDLE gain over a copy that lost visible detail to its encoder, and over one that was merely encoded again."""
-MIN_EQUAL_COHERENCE = 0.8
-"""Correlation of the MIDDLE detail below which one of two frames is visibly worse, even if no gain tells which."""
-MIN_GRAIN_GAIN = 1.8
-"""FINE gain from which one frame has grain that the other lacks. It may have been added, or removed."""
-MIN_BLOCKING, MIN_SLIGHT_BLOCKING = 0.15, 0.05
-"""Difference of _blocking from which one frame is more compressed, and from which it loses a tie."""
+MIN_ECHO_COHERENCE, MAX_ECHO_BEYOND = 0.3, 0.4
+"""See Spectra.is_echo, for which real detail gives about 0.1; and Spectra.beyond up to which an echo is all there is."""
+MIN_LOSSY_GAINS, MIN_BLOCKING = (1.06, 1.8), 0.15
+"""MIDDLE and FINE gain, and the difference of _blocking, from which one of two frames of one size is visibly softer."""
+GRAIN_CELL, MIN_GRAIN_EVENNESS = 16, 0.4
+"""Grain is everywhere: cells of so many pixels a side have at their first quartile this share of its mean power."""
 
-
-class Detail(NamedTuple):
-    """How two versions of a frame compare.
-
-    Attributes:
-        defects: for each, in what it is worse, as the words before the name of the other one; '' for nothing.
-        lead: 1 if the first has slightly more detail, -1 if the second has, else 0. It only settles a tie.
-    """
-
-    defects: tuple[str, str] = ("", "")
-    lead: int = 0
-
-    def swapped(self) -> Detail:
-        """The same, with the second version first."""
-        return Detail(self.defects[::-1], -self.lead)
+Detail = tuple[str, str]
+"""For each of two versions, in what it is or may be worse, as the words before the name of the other one; '' for nothing."""
 
 
 class Spectra(NamedTuple):
@@ -98,9 +83,16 @@ class Spectra(NamedTuple):
         return self.gain(MIDDLE) * self.coherence(MIDDLE) >= MIN_FILTER_GAIN
 
     @property
-    def rise(self) -> float:
-        """Logarithm of the FINE gain over that of the MIDDLE gain, of filtered frames."""
-        return math.log(self.gain(FINE)) / math.log(self.gain(MIDDLE))
+    def has_lost_band(self) -> bool:
+        """Whether the second frame is blurred so much that no filter would bring back its FINE detail."""
+        gain, coherence = self.gain(FINE), self.coherence(FINE)
+        is_gone = gain >= MIN_BLURRED_GAIN and coherence < min(MIN_HELD_COHERENCE, MAX_BLURRED_REST * gain)
+        return self.is_filtered and is_gone
+
+    @property
+    def is_echo(self) -> bool:
+        """Whether what the first frame has in BEYOND mirrors the detail of the second, as interpolation leaves it."""
+        return self.coherence(BEYOND) >= MIN_ECHO_COHERENCE
 
     @property
     def beyond(self) -> float:
@@ -113,75 +105,68 @@ def compare_detail(views: Sequence[View], greys: Sequence[tuple[np.ndarray, np.n
     shapes = greys[0][0].shape, greys[0][1].shape
     least, most = 1 / np.linalg.svd(pixel_warp(views[0], shapes)[:, :2], compute_uv=False)
     if least * MIN_ZOOM < 1 and most > MIN_ZOOM:  # each has more pixels in one direction
-        return Detail((UNCLEAR, UNCLEAR))
+        return UNCLEAR, UNCLEAR
     zoom = math.sqrt(least * most)
     if zoom * MIN_ZOOM < 1:
-        return compare_detail([view.swapped() for view in views], [pair[::-1] for pair in greys], are_images).swapped()
-    powers = [_powers(_patches(view, *pair), zoom) for view, pair in zip(views, greys)]
-    spectra = Spectra(*np.mean(powers, axis=0) + 1e-6)
-    if zoom > MIN_ZOOM:
-        return _of_two_sizes(spectra, zoom)
+        return compare_detail([view.swapped() for view in views], [pair[::-1] for pair in greys], are_images)[::-1]
+    patches = [_patches(view, *pair) for view, pair in zip(views, greys)]
+    spectra = Spectra(*np.mean([_powers(pair, zoom) for pair in patches], axis=0) + 1e-6)
     # The encoder of a video smooths its blocks, and they move from frame to frame.
     blocking = _blocking(greys[0][0]) - _blocking(greys[0][1]) if are_images else 0.0
-    return (
-        _of_one_size(spectra, blocking) if spectra.gain(MIDDLE) >= 1 else _of_one_size(spectra.swapped(), -blocking).swapped()
-    )
+    are_clean = [not _is_grainy(patches[0][side]) and sign * blocking < MIN_BLOCKING for side, sign in enumerate((1, -1))]
+    if spectra.has_lost_band and are_clean[0]:
+        return "", BLURRED
+    if spectra.swapped().has_lost_band and are_clean[1] and (zoom <= MIN_ZOOM or spectra.beyond <= MAX_UPSCALED_BEYOND):
+        return BLURRED, ""
+    if zoom > MIN_ZOOM:
+        return _of_two_sizes(spectra, zoom, _is_grainy(patches[0][0]))
+    return LOSSIER * _is_lossier(spectra, blocking), LOSSIER * _is_lossier(spectra.swapped(), -blocking)
 
 
-def _of_filtered(spectra: Spectra) -> Detail:
-    """Whether the first frame is sharpened, or the second is blurred."""
-    holds_detail = spectra.coherence(FINE) >= MIN_SHARPENED_COHERENCE
-    if holds_detail and spectra.rise <= MAX_SHARPENING_RISE:
-        return Detail((SHARPENED, ""))
-    rest = spectra.coherence(FINE) / spectra.gain(FINE)
-    if spectra.rise >= MIN_BLURRING_RISE or (rest <= MAX_BLURRED_REST and not holds_detail):
-        return Detail(("", BLURRED))
-    return Detail((UNCLEAR, UNCLEAR))
+def _is_lossier(spectra: Spectra, blocking: float) -> bool:
+    """Whether the first of two frames of one size looks worse. `blocking` is by how much its blocks show more."""
+    gains = (spectra.swapped().gain(band) for band in (MIDDLE, FINE))
+    return blocking >= MIN_BLOCKING or any(gain >= least for gain, least in zip(gains, MIN_LOSSY_GAINS))
 
 
-def _of_one_size(spectra: Spectra, blocking: float) -> Detail:
-    """The first frame has at least the MIDDLE detail of the second. `blocking` is by how much its blocks show more."""
-    if spectra.is_filtered:
-        found = _of_filtered(spectra)
-        # Heavy compression of a sharpened frame destroys the detail that would show its source.
-        return Detail((UNCLEAR, UNCLEAR)) if blocking >= MIN_BLOCKING and not found.defects[0] else found
-    if spectra.gain(FINE) >= MIN_GRAIN_GAIN:
-        is_dimmed = spectra.gain(FINE) * spectra.coherence(FINE) >= MIN_FILTER_GAIN
-        return Detail(("", BLURRED) if is_dimmed else (UNCLEAR, UNCLEAR))
-    if blocking <= -MIN_BLOCKING:
-        return Detail(("", COMPRESSED))
-    # An encoder such as that of WebP smooths the blocks of its source away, and some detail with them.
-    may_be_deblocked = blocking > 0 and spectra.gain(FINE) > 1
-    if blocking >= MIN_BLOCKING and spectra.gain(MIDDLE) < MIN_COMPRESSION_GAIN:
-        return Detail((UNCLEAR, UNCLEAR) if may_be_deblocked else (COMPRESSED, ""))
-    if spectra.gain(MIDDLE) >= MIN_COMPRESSION_GAIN:
-        return Detail(("", BLURRED))
-    if spectra.coherence(MIDDLE) < MIN_EQUAL_COHERENCE:
-        return Detail((UNCLEAR, UNCLEAR))
-    if abs(blocking) >= MIN_SLIGHT_BLOCKING and not may_be_deblocked:
-        return Detail(lead=-1 if blocking > 0 else 1)
-    return Detail(lead=int(spectra.gain(MIDDLE) >= MIN_SLIGHT_GAIN))
-
-
-def _of_two_sizes(spectra: Spectra, zoom: float) -> Detail:
+def _of_two_sizes(spectra: Spectra, zoom: float, is_grainy: bool) -> Detail:
     """The first frame is larger, by the factor `zoom` along a side."""
+    if _is_shrunk(spectra, zoom, is_grainy):
+        return "", BLURRED
+    return (UPSCALED, "") if _is_upscaled(spectra, zoom) else (UNCLEAR, UNCLEAR)
+
+
+def _is_shrunk(spectra: Spectra, zoom: float, is_grainy: bool) -> bool:
+    """Whether the larger frame has detail that no filter would make of the smaller one. Grain is no such detail."""
+    middle, fine, coherence = spectra.gain(MIDDLE), spectra.gain(FINE), spectra.coherence(FINE)
+    if fine >= max(MIN_SHRUNK_GAIN, middle**MIN_SHRUNK_RISE) and (fine * coherence >= 1 or not is_grainy):
+        return True
+    if is_grainy or spectra.beyond <= MAX_UPSCALED_BEYOND:
+        return False
+    if spectra.is_filtered:
+        return not spectra.is_echo and spectra.beyond > MAX_SHARPENED_BEYOND
     if spectra.swapped().is_filtered:
-        found = _of_filtered(spectra.swapped()).swapped()
-        return Detail(("", SHARPENED)) if UNCLEAR in found.defects and spectra.beyond > MAX_SHARPENED_BEYOND else found
-    if spectra.is_filtered and spectra.rise <= MAX_SHARPENING_RISE:
-        is_clear = spectra.beyond <= MAX_SHARPENED_BEYOND and spectra.coherence(FINE) >= MIN_SHARPENED_COHERENCE
-        return Detail((UPSCALED, "") if is_clear else (UNCLEAR, UNCLEAR))
-    has_more = spectra.beyond > MAX_UPSCALED_BEYOND
-    if spectra.gain(FINE) >= (MAX_UPSCALED_GAIN if has_more else MIN_REAL_GAIN):
-        return Detail(("", BLURRED))
+        return not spectra.is_echo and coherence >= MIN_HELD_COHERENCE
     # Shrinking without a filter folds further detail into FINE, which raises the power there but not what is shared.
-    may_be_aliased = spectra.gain(FINE) * MAX_UPSCALED_GAIN >= spectra.coherence(FINE)
-    if may_be_aliased and zoom >= MIN_ALIASED_ZOOM and spectra.beyond > MAX_SHARPENED_BEYOND:
-        return Detail(("", BLURRED))
-    is_clear = spectra.coherence(FINE) >= (MIN_SHARPENED_COHERENCE if zoom >= MIN_BEYOND_ZOOM else MIN_UPSCALED_COHERENCE)
-    if is_clear and spectra.gain(FINE) <= MAX_UPSCALED_GAIN and not has_more:
-        return Detail((UPSCALED, ""))
-    return Detail((UNCLEAR, UNCLEAR))
+    is_aliased = zoom >= MIN_ALIASED_ZOOM and min(middle, fine / max(coherence, 1e-6)) >= MIN_RESIZED_GAIN
+    return is_aliased and spectra.beyond > MAX_SHARPENED_BEYOND
+
+
+def _is_upscaled(spectra: Spectra, zoom: float) -> bool:
+    """Whether the smaller frame explains all detail of the larger one, and is no softer than resizing leaves it."""
+    if spectra.coherence(FINE) < (MIN_HELD_COHERENCE if zoom >= MIN_BEYOND_ZOOM else MIN_UPSCALED_COHERENCE):
+        return False
+    if spectra.is_echo and not spectra.swapped().is_filtered:
+        return spectra.beyond <= MAX_ECHO_BEYOND
+    is_dimmed = spectra.gain(MIDDLE) >= max(spectra.gain(FINE), MIN_RESIZED_GAIN)
+    return is_dimmed and not spectra.is_filtered and spectra.beyond <= MAX_UPSCALED_BEYOND
+
+
+def _is_grainy(patch: np.ndarray) -> bool:
+    """Whether the finest detail of a patch float32 [h, w] is spread so evenly that it may be added noise."""
+    cells = [max(1, side // GRAIN_CELL) for side in patch.shape[::-1]]
+    powers = cv2.resize(np.square(patch - cv2.blur(patch, (3, 3))), cells, interpolation=cv2.INTER_AREA)
+    return bool(np.quantile(powers, 0.25) >= MIN_GRAIN_EVENNESS * powers.mean())
 
 
 def _blocking(grey: np.ndarray) -> float:

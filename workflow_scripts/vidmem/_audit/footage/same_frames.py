@@ -28,6 +28,8 @@ FRAME_REACH_S = 0.3
 """Seconds on either side of the expected moment in which a frame is sought. Alignment is off by up to two samples."""
 SIDE = 384
 """Most pixels along the shorter side of the frames. A small logo is still legible."""
+FULL_SIDE = 2**16
+"""A side that shrinks no frame."""
 REPEAT_SHARE = 0.2
 """A frame repeats the one before if it changes by less than this share of what the livelier frames around it do."""
 
@@ -68,6 +70,15 @@ class _Unresampled(Recording):
         return super().shaped(picture, 1.0)
 
 
+def at_every_frame(video: Recording, side: int) -> Recording:
+    """A recording at CLOCK_HZ, up to its last sampled frame. `side` is the most pixels along the shorter side of a frame."""
+    video = replace(video, size=(side, side))
+    if not video.fps or video.held is not None or LAYOUTS[video.kind].recorded:
+        return video
+    ticks = CLOCK_HZ / video.fps
+    return replace(video, fps=CLOCK_HZ, frames=round((video.frames - 1) * ticks) + 1, offset=video.offset * ticks)
+
+
 def frames_around(video: Recording, seconds: Sequence[float], reach_s: float, side: int) -> list[list[Frame]]:
     """All frames within reach of each of some seconds, from one decoding. An image gives itself.
 
@@ -78,10 +89,7 @@ def frames_around(video: Recording, seconds: Sequence[float], reach_s: float, si
         ClipError: the file cannot be read again.
     """
     video = _Unresampled(**{field.name: getattr(video, field.name) for field in fields(video)})
-    video = replace(video, size=(side, side))
-    if video.fps and video.held is None and not LAYOUTS[video.kind].recorded:
-        ticks = CLOCK_HZ / video.fps
-        video = replace(video, fps=CLOCK_HZ, frames=round((video.frames - 1) * ticks) + 1, offset=video.offset * ticks)
+    video = at_every_frame(video, side)
     ends = np.clip(np.add.outer(seconds, [-reach_s, reach_s]) * video.fps, 0, video.frames - 1).round().astype(int)
     windows = [range(first, last + 1) for first, last in ends]
     found: list[list[Frame]] = [[] for _ in windows]

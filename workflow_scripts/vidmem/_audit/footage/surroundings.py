@@ -51,10 +51,14 @@ def is_framed(view: View) -> bool:
     return bool(around.size and (np.abs(around - np.median(around)) < BAR / 4).mean() >= MIN_BANNER_SHARE)
 
 
-def is_compiled(video: Recording, start_s: float, end_s: float) -> bool:
-    """Whether some seconds of a file are a clip of their own: its footage goes on at neither end. Raises ClipError."""
+def is_compiled(video: Recording, start_s: float, end_s: float, reach_s: float = CUT_REACH_S) -> bool:
+    """Whether some seconds of a file are a clip of their own: its footage goes on at neither end. Raises ClipError.
+
+    Args:
+        reach_s: seconds by which their ends may miss a cut.
+    """
     first, end = (round((second - video.start_s) * video.fps) for second in (start_s, end_s))
-    reach = math.ceil(CUT_REACH_S * video.fps)
+    reach = math.ceil(reach_s * video.fps)
     contexts = {rim: _small_frames(video, rim) for rim in (first, end)}
     of_clip = [frames[(first <= numbers) & (numbers < end)] for numbers, frames in contexts.values()]
     for rim, (numbers, frames) in contexts.items():

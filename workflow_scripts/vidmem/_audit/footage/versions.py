@@ -1,18 +1,22 @@
 """Two files with the same footage: what would be lost if either of them stood for the other. See `compare_versions`.
 
 Special cases:
+    * A file stands for another only if their pixels are equal, or if the other has a visible loss. So two encodings of one
+      size both stay, and so do a mirror image, and a sharpened, softened or grainy version. But a JPEG is dropped for the image
+      that it was encoded from.
+    * A file does not stand for one with 3.5 times its bits for each pixel, or for a lossless image, unless that is less sharp.
+    * Of two files with equal pixels, the lossy one is the source, and is kept.
     * A mark that only one file has is a watermark if it lies outside the middle of the frame, and either does not move or is in
       the file of lower quality.
     * A file was cut out of a larger one if the footage continues there without a seam, cut, dissolve or loop. The larger one
       must not be a compilation of several clips of the set.
-    * Repeated frames do not count towards a frame rate.
+    * Repeated frames do not count towards a frame rate. Frames beyond a camera's rate may be interpolated, and prove nothing.
 """
 
 from __future__ import annotations
 
 import math
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
 from typing import NamedTuple
 
 import cv2
@@ -20,11 +24,14 @@ import numpy as np
 
 from ..._datasets.recording import Recording
 from ..extract.indexing import Features
-from .detail import BLURRED, UNCLEAR, Detail, compare_detail
+from .detail import BLURRED, LOSSIER, UNCLEAR, UPSCALED, Detail, compare_detail
 from .edits import MARK_GRID, MIN_MARK_PIXELS, Edits, edits_of
-from .same_frames import SIDE, SameFrame, frames_around, same_frames
+from .encoding import bits_per_pixel, is_jpeg_of
+from .exact import have_equal_bytes, have_equal_levels, have_equal_pixels
+from .same_frames import FULL_SIDE, SIDE, SameFrame, frames_around, same_frames
 from .second_look import keyframe_scores
 from .shared_footage import MAX_OWN_S, Shared, Span
+from .sound import unmatched_tracks
 from .surroundings import CUT_REACH_S, is_compiled, is_framed
 from .traits import has_palette, traits_of
 from .views import MAX_UNSEEN
@@ -44,11 +51,18 @@ INTERPOLATED = "perhaps a version with added frames of"
 GRADED = "in other tones than"
 LETTERBOXED = "a letterboxed version of"
 REPEATED_FRAMES = "a version with repeated frames of"
+COMPRESSED = "a JPEG made from"
+UNPACKED = "a larger file with the pixels of"
+UNPROVEN = "perhaps a later encoding of"
 AS_GOOD = "as good as"
-DOUBTS = DIFFERENT, GRADED, UNCLEAR, INTERPOLATED, COMPILATION, FRAMED, REVERSED, TURNED
+LOSSES = EXCERPT, CROP, MARKED, GREY, PALETTE, FEWER_FRAMES, BLURRED, UPSCALED, COMPRESSED
+"""Defects that show which of two pictures was made from the other."""
+DOUBTS = DIFFERENT, GRADED, UNCLEAR, LOSSIER, UNPROVEN, INTERPOLATED, COMPILATION, FRAMED, REVERSED, TURNED
 """Defects that end when a person calls the two files copies."""
-FULL_SIDE = 2**16
-"""A side that shrinks no frame."""
+MIN_BITS_RATIO = 3.5
+"""Ratio of the bits for each pixel from which an encoding may hold more. An excerpt or an older codec takes twice as many."""
+MAX_CUT_MISS_S = 0.1
+"""Seconds by which the end of a clip may miss its cut in a compilation. A cut further inside is the clip's own."""
 MIN_STORED_RATIO, MIN_DISTINCT_RATIO = 1.1, 1.4
 """Ratios of two frame rates from which they differ: as the files store them, and as counted, which is less exact."""
 MIN_CAMERA_HZ = 23
@@ -85,49 +99,80 @@ def compare_versions(one: Features, other: Features, shared: Shared) -> Versions
         ClipError, OSError: a file cannot be read again.
     """
     videos = one.recording, other.recording
-    moves = all(video.fps and video.frames > 1 for video in videos)
-    if moves and videos[0].fingerprint and replace(videos[0], file="", part="") == replace(videos[1], file="", part=""):
+    if have_equal_bytes(*videos):
         return Version(), Version()
-    if moves and math.isnan(shared.spans[0].start_s):  # a person has called them copies
-        length = min(video.frames / video.fps for video in videos)
+    moves = all(video.fps and video.frames > 1 for video in videos)
+    if not moves or math.isnan(shared.spans[0].start_s):  # a person may have called two videos copies
+        length = min(video.frames / video.fps for video in videos) if moves else 1.0
         shared = shared._replace(spans=(Span(*(video.start_s + end for video in videos for end in (0, length))),))
     span = max(shared.spans, key=lambda span: span.end_s - span.start_s)
-    speed = abs(span.other_end_s - span.other_start_s) / (span.end_s - span.start_s) if moves else 1.0
+    bits = [bits_per_pixel(video, own.start_s) for video, own in zip(videos, (span, span.swapped()))]
+    has_more_bits = [bits[side] > MIN_BITS_RATIO * bits[1 - side] for side in (0, 1)]
+    lacks = [*_beside_pixels(videos, shared, span)]
+    if have_equal_pixels(*videos):
+        has_unseen = not moves and traits_of(videos[0]) & traits_of(videos[1]) and not have_equal_levels(*videos)
+        return _versions([*lacks, (DIFFERENT, [bool(has_unseen)] * 2)], [(UNPACKED, has_more_bits)])
+
+    speed = abs(span.other_end_s - span.other_start_s) / (span.end_s - span.start_s)
     frames = [*same_frames(*videos, _moments(one, other, span) if moves else [(0.0, 0.0)], speed or 1.0)]
     areas = frames[0].view.sample.pixels.size, frames[0].view.source.pixels.size
     frames = [frame for frame in frames if not frame.view.is_blank]
     defects = [*_in_time(videos, shared)] if moves else []
     if not frames or not all(frame.view.shows_one_scene for frame in frames):
-        return _versions([*defects, (DIFFERENT, (True, True))], [(BLURRED, [area < max(areas) for area in areas])])
+        return _versions([*defects, (DIFFERENT, (True, True)), *lacks], [(BLURRED, [area < max(areas) for area in areas])])
 
-    defects += _in_view(frames)
+    defects += [*_in_view(frames), *_in_quality(videos, frames, speed, has_more_bits)]
+    blemishes: list[Finding] = [
+        (LETTERBOXED, np.all([frame.view.has_bars for frame in frames], axis=0).tolist()),
+        (REPEATED_FRAMES, _frame_rates(frames, speed)[1]),
+        (EXCERPT, (shared.other_own_s - shared.own_s >= MAX_OWN_S, shared.own_s - shared.other_own_s >= MAX_OWN_S)),
+    ]
+    versions = _versions(defects, blemishes)
+    is_unproven = [not version.defects and not _is_derived(rival) for version, rival in zip(versions, versions[::-1])]
+    hints = [(LOSSIER, [LOSSIER in version.defects for version in versions]), (UNPROVEN, [own < max(bits) for own in bits])]
+    return _versions([*defects, *lacks, (UNPROVEN, is_unproven)], [*blemishes, *hints])
+
+
+def _is_derived(version: Version) -> bool:
+    """Whether a file shows that it was made from the other one. A blemish does so only in a file that is otherwise equal."""
+    return any(words in LOSSES for words in version.defects) or bool(version.blemish and not version.defects)
+
+
+def _beside_pixels(videos: tuple[Recording, Recording], shared: Shared, span: Span) -> Iterator[Finding]:
+    """What each file lacks of the other's sound, subtitles, transparency and bit depth."""
+    traits = [traits_of(video) for video in videos]
+    for side, (own_span, own_s) in enumerate([(span, shared.own_s), (span.swapped(), shared.other_own_s)]):
+        names = sorted(traits[side] - traits[1 - side])
+        if own_s < math.inf or videos[side].frames == 1:  # else the other one is an excerpt anyway
+            names += unmatched_tracks(videos[side], videos[1 - side], own_span)
+        yield from ((f"a version without the {name} of", (side == 1, side == 0)) for name in names)
+
+
+def _in_quality(
+    videos: tuple[Recording, Recording], frames: Sequence[SameFrame], speed: float, has_more_bits: Sequence[bool]
+) -> list[Finding]:
+    """Marks, colours, frame rates and detail."""
     full_frames = _at_full_size(videos, frames)
     areas = full_frames[0][0].size, full_frames[1][0].size
     is_reduced, detail = _palette_and_detail(videos, frames, full_frames)
-    has_fewer, repeats = _frame_rates(frames, speed)
-    traits = [traits_of(video) for video in videos]
+    has_fewer = _frame_rates(frames, speed)[0]
     edits = [edits_of(frame.view) for frame in frames]
     losses: list[Finding] = [
         (FEWER_FRAMES, has_fewer),
-        (INTERPOLATED, _is_interpolated(frames, has_fewer, detail)),
         (GREY, np.any([edit.is_grey for edit in edits], axis=0).tolist()),
         (PALETTE, is_reduced),
     ]
     # A doubt about their detail does not save a file that is no larger, and is worse in another way.
     is_settled = any(version.defects and area == min(areas) for version, area in zip(_versions(losses, []), areas))
-    if not (is_settled and UNCLEAR in detail.defects):
-        losses += [(detail.defects[0], (True, False)), (detail.defects[1], (False, True))]
-    is_worse = [bool(version.defects) for version in _versions(losses, [])]
-    defects += [*_painted(edits, is_worse), *losses]
-    for name in sorted(traits[0] ^ traits[1]):
-        defects.append((f"a version without the {name} of", [name not in own for own in traits]))
-    blemishes: list[Finding] = [
-        (LETTERBOXED, np.all([frame.view.has_bars for frame in frames], axis=0).tolist()),
-        (REPEATED_FRAMES, repeats),
-        (EXCERPT, (shared.other_own_s - shared.own_s >= MAX_OWN_S, shared.own_s - shared.other_own_s >= MAX_OWN_S)),
-        (AS_GOOD, (detail.lead < 0, detail.lead > 0)),
+    losses += [(words, (side == 0, side == 1)) for side, words in enumerate(detail) if words in LOSSES or not is_settled]
+    is_worse = [_is_derived(version) for version in _versions(losses, [])]
+    is_coarser = [words in (BLURRED, COMPRESSED) or has_few_colours for words, has_few_colours in zip(detail, is_reduced)]
+    return [
+        *_painted(edits, is_worse),
+        *losses,
+        (INTERPOLATED, _may_be_interpolated(frames, has_fewer, is_coarser)),
+        (LOSSIER, [has_more_bits[side] and not is_coarser[side] for side in (1, 0)]),
     ]
-    return _versions(defects, blemishes)
 
 
 def _versions(defects: Sequence[Finding], blemishes: Sequence[Finding]) -> Versions:
@@ -163,7 +208,7 @@ def _in_time(videos: tuple[Recording, Recording], shared: Shared) -> Iterator[Fi
     if sum(is_longer) == 1:
         side = is_longer.index(True)
         seconds = [second for one in shared.spans for second in one[2 * side : 2 * side + 2]]
-        if is_compiled(videos[side], min(seconds), max(seconds)):
+        if is_compiled(videos[side], min(seconds), max(seconds), MAX_CUT_MISS_S):
             yield COMPILATION, is_longer
 
 
@@ -186,13 +231,12 @@ def _frame_rates(frames: Sequence[SameFrame], speed: float) -> tuple[list[bool],
     return has_fewer.tolist(), stores_fewer[::-1].tolist()
 
 
-def _is_interpolated(frames: Sequence[SameFrame], has_fewer: Sequence[bool], detail: Detail) -> list[bool]:
-    """Whether the further frames of a video may be made up: it was encoded after the other, which has a camera's rate."""
+def _may_be_interpolated(frames: Sequence[SameFrame], has_fewer: Sequence[bool], is_coarser: Sequence[bool]) -> list[bool]:
+    """Whether the further frames of a video may be made up, because the other one has a camera's rate and no less detail."""
     stored = [rate.stored for rate in frames[0].rates]
-    is_dimmer = detail.lead < 0, detail.lead > 0
     return [
-        is_dimmer[side] and has_fewer[1 - side] and MIN_CAMERA_HZ <= stored[1 - side] < stored[side] / MIN_STORED_RATIO
-        for side in (0, 1)
+        has_fewer[side] and not is_coarser[side] and MIN_CAMERA_HZ <= stored[side] < stored[1 - side] / MIN_STORED_RATIO
+        for side in (1, 0)
     ]
 
 
@@ -213,7 +257,10 @@ def _palette_and_detail(
 ) -> tuple[list[bool], Detail]:
     """Whether only one file has the palette of a GIF, and how their detail compares. `sides`: see _at_full_size."""
     greys = [[cv2.cvtColor(np.ascontiguousarray(one), cv2.COLOR_RGB2GRAY) for one in pixels] for pixels in sides]
-    detail = compare_detail([frame.view for frame in frames], [*zip(*greys)], are_images=not videos[0].fps)
+    is_jpeg = [is_jpeg_of(videos[side], videos[1 - side], (greys[side][0], greys[1 - side][0])) for side in (0, 1)]
+    detail = COMPRESSED * is_jpeg[0], COMPRESSED * is_jpeg[1]
+    if not any(is_jpeg):
+        detail = compare_detail([frame.view for frame in frames], [*zip(*greys)], are_images=not videos[0].fps)
     is_reduced = [has_palette(video) for video in videos]
     if sum(is_reduced) != 1:
         return [False, False], detail
@@ -221,7 +268,7 @@ def _palette_and_detail(
     full = sides[is_reduced.index(False)][0]
     if not videos[0].fps and _is_drawing(full):
         return [False, False], detail
-    return is_reduced, Detail() if reduced.size <= full.size else detail  # its dither would pass for detail
+    return is_reduced, ("", "") if reduced.size <= full.size else detail  # its dither would pass for detail
 
 
 def _is_drawing(image: np.ndarray) -> bool:

@@ -130,12 +130,9 @@ class Keeping:
         losers = {loser: matches for loser, best in ((one, other), (other, one)) if (matches := self._matches(loser, best))}
 
         def flaws(example: str) -> tuple:
-            name, partner = next(iter(losers[example].items()))
-            own, theirs = self._origin(name), self._origin(partner)
+            name = next(iter(losers[example]))
             blemishes = sum(bool(self._versions(*pair)[0].blemish) for pair in losers[example].items())
-            # A copy is younger than its source. Of exact copies the name tells more: "cat (1).jpg".
-            is_later = own.fingerprint != theirs.fingerprint and own.written > theirs.written
-            return blemishes, own.links, -self._repeats[name], is_later, len(example), example
+            return blemishes, self._origin(name).links, -self._repeats[name], len(example), example
 
         return max(losers, key=flaws, default="")
 

@@ -3,32 +3,45 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from functools import lru_cache
+from itertools import product
 
 import numpy as np
+import pandas as pd
 
 from ..._base.cache import Entry
 from ..._base.machine.faults import raise_if_machine_fault
+from ..._base.reasons import Code, mentions
+from ..._datasets.recording import Recording
 from ...errors import ClipError, VidmemError
 from ..extract.indexing import Features
+from ..footage.damage import intact_parts
 from ..footage.second_look import keyframe_scores
-from ..footage.shared_footage import Shared, Span, shared_footage
+from ..footage.shared_footage import NEAR, Shared, Span, shared_footage
 from ..footage.traits import links_on
 from ..footage.versions import Version, Versions, compare_versions
-from .pairs import NOT_COMPARED, Origin, Rows
+from .pairs import LEAKING, NOT_COMPARED, Origin, Rows
 
 UNREAD = Version(("not readable enough to be compared with",))
+DAMAGED_COPY = "one is damaged, and the other has what is left of it"
 NO_SPAN = Span(*[np.nan] * 4)
 KEPT_PAIRS, KEPT_VIDEOS = 2**16, 1024
 """Results and features that stay in memory."""
 
 
 class PairJudge:
-    """An _audit.keeping.pairs.Judge that works through the cache. `video_of` gives the features of a clip id."""
+    """An _audit.keeping.pairs.Judge that works through the cache.
 
-    def __init__(self, video_of: Callable[[str], Features]) -> None:
+    Args:
+        video_of: gives the features of a clip id.
+        damaged: see damaged_videos.
+    """
+
+    def __init__(self, video_of: Callable[[str], Features], damaged: Collection[str] = ()) -> None:
+        self._damaged = damaged
         self._video_of = lru_cache(KEPT_VIDEOS)(video_of)
+        self._intact_parts = lru_cache(KEPT_VIDEOS)(self._parts_of)
         self._in_order = lru_cache(KEPT_PAIRS)(self._compare)
 
     def _entry(self, name: str, other: str, *parts: object) -> Entry:
@@ -44,6 +57,23 @@ class PairJudge:
         """What two items share. Raises ClipError or VidmemError if a file cannot be read again."""
         return self._in_order(name, other) if name < other else self._in_order(other, name).swapped()
 
+    def _parts_of(self, name: str) -> list[Features]:
+        return intact_parts(self._video_of(name)) if name in self._damaged else [self._video_of(name)]
+
+    def _share_intact_frames(self, name: str, other: str) -> bool:
+        """Damaged frames contradict every copy, so a video that has some is compared again without them."""
+        if name not in self._damaged and other not in self._damaged:
+            return False
+        parts = product(self._intact_parts(name), self._intact_parts(other))
+        return any(shared_footage(*pair).relation in LEAKING for pair in parts)
+
+    def score(self, name: str, other: str) -> float:
+        """The GSSCD of two items; 0 if one has no features."""
+        try:
+            return float(keyframe_scores(self._video_of(name), self._video_of(other)).max())
+        except KeyError:
+            return 0.0
+
     def rows(self, name: str, other: str) -> Rows:
         """The same as rows of a table. An error becomes their reason, and an item without features has none."""
         try:
@@ -52,7 +82,10 @@ class PairJudge:
             return []
         score = float(keyframe_scores(*videos).max())
         try:
-            return rows_of(name, other, score, self.shared(name, other))
+            shared = self.shared(name, other)
+            if shared.relation not in LEAKING and self._share_intact_frames(name, other):
+                return rows_of(name, other, score, Shared(NEAR), DAMAGED_COPY)
+            return rows_of(name, other, score, shared)
         except (VidmemError, ClipError) as error:
             reason = error.reason if isinstance(error, ClipError) else str(error)
             return rows_of(name, other, score, Shared(NOT_COMPARED), reason)
@@ -69,12 +102,22 @@ class PairJudge:
         return first, second
 
     def origin(self, name: str) -> Origin:
-        """Where an item lies. Frames in memory and lost files lie nowhere."""
-        video = self._video_of(name).recording
-        if not os.path.isfile(video.file):
-            return Origin(name)
-        place = repr((os.path.realpath(video.file), video.part, video.start_s, video.end_s, video.crop))
-        return Origin(place, links_on(video.file), video.fingerprint, os.stat(video.file).st_mtime_ns)
+        """Where an item lies."""
+        return origin_of(name, self._video_of(name).recording)
+
+
+def origin_of(name: str, video: Recording) -> Origin:
+    """Where the recording of an item lies. Frames in memory and lost files lie nowhere."""
+    if not os.path.isfile(video.file):
+        return Origin(name)
+    return Origin(
+        repr((os.path.realpath(video.file), video.part, video.start_s, video.end_s, video.crop)), links_on(video.file)
+    )
+
+
+def damaged_videos(clips: pd.DataFrame) -> set[str]:
+    """The ids of the videos of a clip table that have damaged frames."""
+    return set(clips.loc[mentions(clips, Code.DAMAGED_FRAMES), "clip_id"])
 
 
 def rows_of(name: str, other: str, score: float, shared: Shared, reason: str = "") -> Rows:

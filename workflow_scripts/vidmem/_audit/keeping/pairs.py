@@ -30,12 +30,10 @@ Rows = list[dict[str, Any]]
 
 
 class Origin(NamedTuple):
-    """Where an item lies: its resolved place, the links on the way, its fingerprint, and when it was written in ns."""
+    """Where an item lies: its resolved place, and the number of links on the way."""
 
     place: str
     links: int = 0
-    fingerprint: str = ""
-    written: int = 0
 
 
 class Judge(Protocol):

@@ -97,6 +97,14 @@ def examples(lines: list[str]) -> list[str]:
     return [f"  {line}" for line in (*lines[:EXAMPLES], *[f"and {len(lines) - EXAMPLES:,} more"] * (len(lines) > EXAMPLES))]
 
 
+def _why_to_review(pair: Mapping[str, Any]) -> str:
+    """The reason of two duplicates names their files. That of two near duplicates, if they have one, does not."""
+    reason = on_one_line(pair["reason"].removeprefix(BOTH_STAY), 200)
+    if pair["relation"] != NEAR:
+        return reason
+    return span_words(pair, "and") + (f": {reason}" if reason else "")
+
+
 def _sentences(answer: Mapping[str, Any], dropped: Records, overruled: Records) -> Iterator[str]:
     """Yield the summary. `dropped` has the duplicates that are no leaks, and `overruled` the pairs that a person changed."""
     if answer["n_against"]:
@@ -114,9 +122,7 @@ def _sentences(answer: Mapping[str, Any], dropped: Records, overruled: Records) 
         yield from examples([f"{short_name(one['file'], 50)}: {on_one_line(one['conflict'], 120)}" for one in conflicts])
     if review := answer["review"]:
         yield f"To review: {some(len(review), 'pair')} of nearly identical files. Neither is dropped for the other."
-        yield from examples(
-            [on_one_line(one["reason"].removeprefix(BOTH_STAY), 200) or span_words(one, "and") for one in review]
-        )
+        yield from examples([*map(_why_to_review, review)])
     if decided := answer["decided"]:
         yield f"A person decided on {some(len(decided), 'pair')}, and changed {len(overruled):,}."
         yield from examples([f"{span_words(pair, 'and')}: {pair['reason'].removeprefix(DECIDED)}" for pair in overruled])

@@ -9,14 +9,20 @@ from typing import Any
 import pandas as pd
 
 from ..._audit.decide.review import decided_pairs
+from ..._audit.keeping.file_judge import FileJudge
+from ..._audit.keeping.pair_judge import PairJudge, damaged_videos
 from ..._audit.keeping.tables import Tables, duplicate_tables
-from ..._audit.pipeline.duplicate_groups import judge_of
 from ..._audit.pipeline.records import Corpus, Settings
+from ..._audit.pipeline.search import videos_of
+from ..._base.clip_table import is_usable
+from ..._base.reasons import Code, is_mainly
 from ..._base.store import load_csv, load_tables, save_csv, save_json, save_text
 from ..._base.text import some
 from ..._compat.reason_codes import with_item_codes, with_pair_codes
 from ..._config.first_pass import stored_preset
 from ..._datasets.items.item import Item
+from ..._datasets.items.roles import SIDE_FILES
+from ..._datasets.recording import Recording
 from ..._listing.corpus import list_corpus
 from ..._listing.examples.assembly import examples_of, parts_of
 from ..._weights.pinned import weights_in
@@ -44,7 +50,8 @@ def save_duplicates(root: Path, config: Mapping[str, Any], corpus: Corpus, found
     listed = listed_items(config)
     decided = decided_pairs(config["labels"]["file"], clips, clips)
     sets = examples_of(listed.values())
-    judge = judge_of(corpus, Settings(size=tuple(config["corpora"][corpus_name(config)]["size"])))
+    judge = _judge(corpus, clips, listed, tuple(config["corpora"][corpus_name(config)]["size"]))
+    found = judge.completed(found, set(clips.loc[clips["split"] == "heldout", "clip_id"]))
     tables = duplicate_tables(clips, found, judge, decided, parts_of(listed.values(), sets))
     for name, table in zip(TABLE_FILES, tables):
         save_csv(root / name, table)
@@ -59,6 +66,18 @@ def save_duplicates(root: Path, config: Mapping[str, Any], corpus: Corpus, found
     save_json(root / "duplicates.json", answer)
     save_text(root / "duplicates.txt", "\n".join(answer["summary"]) + "\n")
     return tables
+
+
+def _judge(corpus: Corpus, clips: pd.DataFrame, listed: Mapping[str, tuple[dict, Item]], size: tuple[int, int]) -> FileJudge:
+    """What compares any two items of a corpus, also those that could not be decoded."""
+    settings = Settings(size=size)
+    by_pixels = PairJudge(lambda name: videos_of(corpus, {name}, settings)[name], damaged_videos(clips))
+    names = clips.loc[~is_usable(clips) & ~is_mainly(clips, Code.REPEATED_ROW, *SIDE_FILES), "clip_id"]
+    unread = {
+        item.clip_id: Recording(*item.place, item.kind, 0.0, size, start_s=item.start_s, crop=item.crop, end_s=item.end_s)
+        for item in (listed[name][1] for name in names if name in listed)
+    }
+    return FileJudge(by_pixels, clips, unread)
 
 
 def whole_summary(answer: Mapping[str, Any], items: pd.DataFrame) -> list[str]:

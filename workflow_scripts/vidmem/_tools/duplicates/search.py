@@ -21,7 +21,7 @@ import pandas as pd
 
 from ..._audit.extract.indexing import Features, as_set
 from ..._audit.footage.shared_footage import INTRO, NEAR, SCENE, Shared
-from ..._audit.keeping.pair_judge import PairJudge, rows_of
+from ..._audit.keeping.pair_judge import PairJudge, damaged_videos, rows_of
 from ..._audit.keeping.pairs import NOT_COMPARED, Rows, pair_table
 from ..._audit.pipeline.records import Corpus, Settings
 from ..._audit.pipeline.search import closest_keyframes, videos_of
@@ -157,7 +157,7 @@ class _Search:
     def __init__(self, corpus: Corpus, settings: Settings) -> None:
         self._corpus = corpus
         self._settings = settings
-        self._judge = PairJudge(lambda name: self._videos[name])
+        self._judge = PairJudge(lambda name: self._videos[name], damaged_videos(corpus.clips("clip_id", "reason_code")))
         self._videos: dict[str, Features] = {}
         self._equal: dict[str, set[str]] = {}
 

@@ -1,0 +1,70 @@
+"""Whether two recordings have equal bytes, or decode to equal pixels. Unlike a score, that holds for a blank picture, too."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterator
+from dataclasses import replace
+from itertools import groupby, zip_longest
+
+import cv2
+import numpy as np
+
+from ..._base.hashes import hash_frames
+from ..._base.identity import hash_text
+from ..._base.machine.faults import suppress_file_faults
+from ..._datasets.recording import Recording
+from ..._video.files import open_content
+from .same_frames import FULL_SIDE, at_every_frame
+from .traits import file_of
+
+
+def byte_digest(video: Recording) -> str:
+    """Hash of all bytes of its file, and of which part of it is meant; '' for frames that have no file of their own.
+
+    A fingerprint would not do, because it skips most of a large file. Raises ClipError or OSError if that cannot be read.
+    """
+    if (file := file_of(video)) is None:
+        return ""
+    with open_content(file) as content:
+        whole = hashlib.file_digest(content, "sha256").hexdigest()  # type: ignore[arg-type]
+    return hash_text(whole, float(video.start_s), video.end_s, video.crop)
+
+
+def pixel_digest(video: Recording) -> str:
+    """Hash of all its frames at their full size. Errors: see byte_digest."""
+    return hash_text(video.frames, *_frame_digests(video))
+
+
+def have_equal_bytes(one: Recording, other: Recording) -> bool:
+    """Whether two recordings are the same part of equal files. Errors: see byte_digest."""
+    return one.fingerprint == other.fingerprint and "" != byte_digest(one) == byte_digest(other)
+
+
+def have_equal_pixels(one: Recording, other: Recording) -> bool:
+    """Whether their pixel digests are equal. Decoding stops at the first frame that differs. Errors: see byte_digest."""
+    pairs = zip_longest(_frame_digests(one), _frame_digests(other))
+    return one.frames == other.frames and all(own == theirs for own, theirs in pairs)
+
+
+def have_equal_levels(one: Recording, other: Recording) -> bool:
+    """Whether two image files have equal values in all their bits and channels, of which frames show only a part."""
+    levels = []
+    for file in filter(None, map(file_of, (one, other))):
+        with open_content(file) as content, suppress_file_faults(cv2.error):
+            levels.append(cv2.imdecode(np.frombuffer(content.read(), np.uint8), cv2.IMREAD_UNCHANGED))
+    return len(levels) == 2 and levels[0] is not None and np.array_equal(*levels)
+
+
+def _frame_digests(video: Recording) -> Iterator[str]:
+    return (digest for digest, _ in groupby(hash_frames(frame[None]) for frame in _stored_frames(video)))
+
+
+def _stored_frames(video: Recording) -> Iterator[np.ndarray]:
+    # Further frames follow the last sampled one.
+    video = at_every_frame(replace(video, frames=video.frames + 1) if video.fps else video, FULL_SIDE)
+    before = None
+    for _, frame, _ in video.pictures(range(video.frames)):
+        if frame is not before:
+            yield frame
+        before = frame
