@@ -54,7 +54,7 @@ TOPICS = {
     "papers": Topic("The papers' methods, and the metrics", ("_video_paper", "_invmm", "_metrics", "metrics")),
     "models": Topic("Models and weights", ("_models", "_weights")),
     "tools": Topic("Tools and Python calls", ("_tools", "_api", "extend", "__init__")),
-    "running": Topic("Running an audit", ("_workflow", "_base", "_cli", "_config", "_compat", "errors", "__main__")),
+    "running": Topic("Running an audit", ("_run", "_workflow", "_base", "_cli", "_config", "_compat", "errors", "__main__")),
 }
 """The name of each page -> its topic."""
 INTRODUCTION = """

@@ -96,7 +96,7 @@ def numbered(image, ink=(0, 0, 0, 255)):
 
 WORSE = {
     "shrunk": (detail.BLURRED, lambda image: image.resize((240, 160), Image.LANCZOS)),
-    "shrunk without a filter": (detail.BLURRED, lambda image: image.resize((180, 120), Image.NEAREST)),
+    "shrunk by averaging": (detail.BLURRED, lambda image: image.resize((180, 120), Image.BOX)),
     "blurred": (detail.BLURRED, lambda image: image.filter(ImageFilter.GaussianBlur(1))),
     "upscaled": (detail.UPSCALED, lambda image: image.resize((720, 480), Image.LANCZOS)),
     "grey": (versions_module.GREY, ImageOps.grayscale),
@@ -134,6 +134,8 @@ FILTERS = {
     "denoised": lambda image: Image.fromarray(cv2.bilateralFilter(np.asarray(image), 5, 30, 3)),
     "grainy": grainy,
     "upscaled and grainy": lambda image: grainy(image.resize((540, 360))),
+    "shrunk without a filter": lambda image: image.resize((180, 120), Image.NEAREST),
+    "upscaled without a filter": lambda image: image.resize((720, 480), Image.NEAREST),
     "mirrored": ImageOps.mirror,
 }
 

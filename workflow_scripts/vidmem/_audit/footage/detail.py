@@ -1,7 +1,7 @@
 """Whether one of two versions of a frame has real detail that the other lacks, by their spectra.
 
 More contrast in the same detail proves nothing: sharpening one frame looks like softening the other, and adding grain like
-removing it. The limits were chosen on reposts of ten files; benchmarks/reposts.py measures them on others.
+removing it. The limits were chosen on reposts of 24 files; benchmarks/reposts.py measures them on others.
 """
 
 from __future__ import annotations
@@ -33,22 +33,22 @@ MIN_ZOOM = 1.025
 """Ratio of two resolutions from which they differ."""
 MIN_BEYOND_ZOOM, MIN_UPSCALED_COHERENCE = 1.3, 0.93
 """Below this ratio the larger frame has too little of BEYOND. It is then upscaled only if the FINE detail correlates so."""
-MIN_ALIASED_ZOOM = 1.9
-"""Ratio from which shrinking without a filter can be told from upscaling without one."""
 MIN_FILTER_GAIN = 1.1
 """Factor between the shared MIDDLE detail of two frames from which a filter made it. Compression leaves it at 1."""
 MIN_HELD_COHERENCE = 0.75
 """Correlation of the FINE detail from which the softer frame still holds it."""
-MIN_BLURRED_GAIN, MAX_BLURRED_REST = 2.0, 0.2
+MIN_BLURRED_GAIN, MAX_BLURRED_REST = 1.8, 0.25
 """FINE gain over a blurred frame, and the share of that detail which such a frame keeps at most."""
 MIN_SHRUNK_GAIN, MIN_SHRUNK_RISE = 1.11, 4
 """FINE gain over a shrunk copy, whose filter dims that band; also as a power of the MIDDLE gain, which sharpening raises."""
-MIN_RESIZED_GAIN = 0.97
-"""MIDDLE gain of the larger frame below which more than resizing has happened."""
-MAX_UPSCALED_BEYOND, MAX_SHARPENED_BEYOND = 0.3, 0.5
+MIN_RESIZED_GAIN, MIN_SHRUNK_MIDDLE_GAIN = 0.97, 1.03
+"""MIDDLE gain of the larger frame below which more than resizing has happened, and from which it was not merely upscaled."""
+MAX_UPSCALED_BEYOND, MAX_SHARPENED_BEYOND = 0.3, 0.4
 """See Spectra.beyond: the most that upscaling gives, without and with sharpening."""
-MIN_ECHO_COHERENCE, MAX_ECHO_BEYOND = 0.3, 0.4
-"""See Spectra.is_echo, for which real detail gives about 0.1; and Spectra.beyond up to which an echo is all there is."""
+MIN_REAL_BEYOND = 0.38
+"""The same, from which it is real detail; times the MIDDLE gain, because sharpening raises both."""
+MIN_ECHO_COHERENCE = 0.3
+"""See Spectra.is_echo, for which real detail gives about 0.1."""
 MIN_LOSSY_GAINS, MIN_BLOCKING = (1.06, 1.8), 0.15
 """MIDDLE and FINE gain, and the difference of _blocking, from which one of two frames of one size is visibly softer."""
 GRAIN_CELL, MIN_GRAIN_EVENNESS = 16, 0.4
@@ -113,13 +113,16 @@ def compare_detail(views: Sequence[View], greys: Sequence[tuple[np.ndarray, np.n
     spectra = Spectra(*np.mean([_powers(pair, zoom) for pair in patches], axis=0) + 1e-6)
     # The encoder of a video smooths its blocks, and they move from frame to frame.
     blocking = _blocking(greys[0][0]) - _blocking(greys[0][1]) if are_images else 0.0
-    are_clean = [not _is_grainy(patches[0][side]) and sign * blocking < MIN_BLOCKING for side, sign in enumerate((1, -1))]
+    are_grainy = [*map(_is_grainy, patches[0])]
+    are_clean = [
+        are_grainy[side] <= are_grainy[1 - side] and sign * blocking < MIN_BLOCKING for side, sign in enumerate((1, -1))
+    ]
     if spectra.has_lost_band and are_clean[0]:
         return "", BLURRED
     if spectra.swapped().has_lost_band and are_clean[1] and (zoom <= MIN_ZOOM or spectra.beyond <= MAX_UPSCALED_BEYOND):
         return BLURRED, ""
     if zoom > MIN_ZOOM:
-        return _of_two_sizes(spectra, zoom, _is_grainy(patches[0][0]))
+        return _of_two_sizes(spectra, zoom, are_grainy[0])
     return LOSSIER * _is_lossier(spectra, blocking), LOSSIER * _is_lossier(spectra.swapped(), -blocking)
 
 
@@ -131,25 +134,21 @@ def _is_lossier(spectra: Spectra, blocking: float) -> bool:
 
 def _of_two_sizes(spectra: Spectra, zoom: float, is_grainy: bool) -> Detail:
     """The first frame is larger, by the factor `zoom` along a side."""
-    if _is_shrunk(spectra, zoom, is_grainy):
+    if _is_shrunk(spectra, is_grainy):
         return "", BLURRED
     return (UPSCALED, "") if _is_upscaled(spectra, zoom) else (UNCLEAR, UNCLEAR)
 
 
-def _is_shrunk(spectra: Spectra, zoom: float, is_grainy: bool) -> bool:
+def _is_shrunk(spectra: Spectra, is_grainy: bool) -> bool:
     """Whether the larger frame has detail that no filter would make of the smaller one. Grain is no such detail."""
     middle, fine, coherence = spectra.gain(MIDDLE), spectra.gain(FINE), spectra.coherence(FINE)
     if fine >= max(MIN_SHRUNK_GAIN, middle**MIN_SHRUNK_RISE) and (fine * coherence >= 1 or not is_grainy):
         return True
-    if is_grainy or spectra.beyond <= MAX_UPSCALED_BEYOND:
+    if is_grainy or spectra.is_echo:
         return False
-    if spectra.is_filtered:
-        return not spectra.is_echo and spectra.beyond > MAX_SHARPENED_BEYOND
     if spectra.swapped().is_filtered:
-        return not spectra.is_echo and coherence >= MIN_HELD_COHERENCE
-    # Shrinking without a filter folds further detail into FINE, which raises the power there but not what is shared.
-    is_aliased = zoom >= MIN_ALIASED_ZOOM and min(middle, fine / max(coherence, 1e-6)) >= MIN_RESIZED_GAIN
-    return is_aliased and spectra.beyond > MAX_SHARPENED_BEYOND
+        return coherence >= MIN_HELD_COHERENCE and spectra.beyond > MAX_UPSCALED_BEYOND
+    return middle >= MIN_SHRUNK_MIDDLE_GAIN and spectra.beyond > MIN_REAL_BEYOND * middle
 
 
 def _is_upscaled(spectra: Spectra, zoom: float) -> bool:
@@ -157,7 +156,8 @@ def _is_upscaled(spectra: Spectra, zoom: float) -> bool:
     if spectra.coherence(FINE) < (MIN_HELD_COHERENCE if zoom >= MIN_BEYOND_ZOOM else MIN_UPSCALED_COHERENCE):
         return False
     if spectra.is_echo and not spectra.swapped().is_filtered:
-        return spectra.beyond <= MAX_ECHO_BEYOND
+        is_aliased = not spectra.is_filtered and spectra.coherence(FINE) < MIN_UPSCALED_COHERENCE  # that echoes, too
+        return spectra.beyond <= (MAX_UPSCALED_BEYOND if is_aliased else MAX_SHARPENED_BEYOND)
     is_dimmed = spectra.gain(MIDDLE) >= max(spectra.gain(FINE), MIN_RESIZED_GAIN)
     return is_dimmed and not spectra.is_filtered and spectra.beyond <= MAX_UPSCALED_BEYOND
 

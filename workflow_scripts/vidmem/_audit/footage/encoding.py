@@ -25,11 +25,11 @@ DCT = np.stack([cv2.dct(unit).ravel() for unit in np.eye(BLOCK)], axis=1)
 MAX_BLOCKS = 20_000
 """Blocks of a JPEG that are examined."""
 MIN_STEP, MIN_COEFFICIENTS = 4, 200
-"""A coefficient counts if it is not zero and its step is at least so many levels, which decoding does not blur; and how many."""
+"""The least step of a coefficient that counts, because decoding blurs smaller ones; and how many of them must not be zero."""
 MAX_ROUNDING, MAX_MISSED = 0.65, 0.01
 """Steps by which an encoder moves a coefficient, and the share that clipped pixels may move further."""
 FAR_ROUNDING, MIN_FAR = 0.4, 0.15
-"""Rounding moves a fifth of the coefficients by more than 0.4 steps. In a copy that was made from the JPEG, fewer are so far."""
+"""Rounding moves a fifth of the coefficients by more than 0.4 steps. In a copy of the JPEG, fewer lie that far from it."""
 MAX_SOURCE_STEP = 0.5
 """Steps of a source that is a JPEG itself, as a share of those of its copy. Between similar steps, either may be the source."""
 
@@ -69,7 +69,7 @@ def _of_video(file: File, start_s: float) -> float:
             raise_unless_damage(error, file)
             return math.nan
         rate = float(stream.average_rate or stream.guessed_rate or math.nan)
-        return 8 * sum(sizes) * rate / max(1, np.count_nonzero(sizes) * math.prod(stored_size(stream)))
+        return 8 * sum(sizes) * rate / max(1, sum(map(bool, sizes)) * math.prod(stored_size(stream)))
 
 
 def is_jpeg_of(image: Recording, source: Recording, greys: Sequence[np.ndarray]) -> bool:

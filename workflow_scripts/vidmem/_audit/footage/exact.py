@@ -27,7 +27,7 @@ def byte_digest(video: Recording) -> str:
     if (file := file_of(video)) is None:
         return ""
     with open_content(file) as content:
-        whole = hashlib.file_digest(content, "sha256").hexdigest()  # type: ignore[arg-type]
+        whole = hashlib.file_digest(content, "sha256").hexdigest()  # type: ignore[call-overload]
     return hash_text(whole, float(video.start_s), video.end_s, video.crop)
 
 
@@ -49,11 +49,15 @@ def have_equal_pixels(one: Recording, other: Recording) -> bool:
 
 def have_equal_levels(one: Recording, other: Recording) -> bool:
     """Whether two image files have equal values in all their bits and channels, of which frames show only a part."""
-    levels = []
-    for file in filter(None, map(file_of, (one, other))):
+    own, theirs = _levels(one), _levels(other)
+    return own is not None and theirs is not None and np.array_equal(own, theirs)
+
+
+def _levels(image: Recording) -> np.ndarray | None:
+    if (file := file_of(image)) is not None:
         with open_content(file) as content, suppress_file_faults(cv2.error):
-            levels.append(cv2.imdecode(np.frombuffer(content.read(), np.uint8), cv2.IMREAD_UNCHANGED))
-    return len(levels) == 2 and levels[0] is not None and np.array_equal(*levels)
+            return cv2.imdecode(np.frombuffer(content.read(), np.uint8), cv2.IMREAD_UNCHANGED)
+    return None
 
 
 def _frame_digests(video: Recording) -> Iterator[str]:

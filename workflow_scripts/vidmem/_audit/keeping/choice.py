@@ -1,17 +1,16 @@
 """Which examples of a set are kept. One is dropped only for a kept one that has all that it has, at least as well.
 
 Special cases:
-    * A file cannot replace its duplicate if it shows less, has less real detail, or has fewer distinct frames. File size and
-      the number of pixels never count.
+    * A file cannot replace its duplicate if it shows less, has less real detail, or has fewer distinct frames. The number
+      of pixels alone proves nothing.
     * Neither can it if it lacks colour, sound, transparency or bit depth, or lacks the other's caption, mask or row in a
       table.
     * Neither can it if it shows something else in one place or in other colours, runs backwards, is turned, or is a link to
       the other.
     * Neither can it if it was made by adding material around the other, as a compilation, an end card, a loop, a banner or a
       collage.
-    * If each can replace the other, the one without letterbox bars and with slightly more detail is kept. Next come the one
-      with more repeats, and the older file. The shorter name decides between exact copies.
-    * Only a slight loss of detail and their dates tell which of two mirror images is the original.
+    * If each can replace the other, the one without letterbox bars or repeated frames is kept. Next come the one that a list
+      repeats more often, and the shorter name. Dates never count.
     * The dropped file and the kept one are compared directly, never through a third file. An example of several parts is
       dropped only if one kept example can replace every part.
     * Where both files stay because of a doubt, marking the pair as a copy on the review page settles it.

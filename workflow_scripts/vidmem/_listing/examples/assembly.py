@@ -237,7 +237,7 @@ class Examples:
     def _find_sidecars(self, reader: ListReader) -> None:
         """A namesake nearby is the surest sign, then a row of a list, and then a namesake anywhere."""
         files = self.files
-        others = [name for name in files.places if not self._is_of_footage(name) and name not in files.own_results]
+        others = [name for name in files.places if not self._is_of_footage(name)]
         for name in others:
             is_list = name in self.rows or posixpath.basename(name).lower() in (*LISTS, *PATH_LISTS, *PROMPT_LISTS)
             if not is_list and name != files.subject:

@@ -30,8 +30,6 @@ from .part_names import ending_of, folders_above, of_folder
 
 FOOTAGE_ENDINGS = IMAGE_SUFFIXES | VIDEO_SUFFIXES
 MAX_BLANK_BYTES = 64
-OWN_SETTINGS = ("duplicates.yaml", "audit.yaml")
-"""Files by which the results of vidmem are known, if a command was run inside the set."""
 
 
 def loose_files(item: Item) -> list[Path]:
@@ -64,7 +62,6 @@ class SetFiles:
         archives: name -> the names of its members, in their order.
         excluded: the names that the key `exclude` matches, and those of files that hold only arrays of another side.
         stored_twice: the names of the files with an array that repeats other items.
-        own_results: the names of vidmem's own results.
     """
 
     def __init__(self, source: Mapping[str, Any], items: Sequence[Item]) -> None:
@@ -97,9 +94,6 @@ class SetFiles:
         other_side = {self._names_of(item)[0] for item in items if code_of(item.problem) in OTHER_SIDE}
         self.excluded |= other_side - self.footage.keys()
         self.stored_twice = {self._names_of(item)[0] for item in items if code_of(item.problem) is Code.STORED_TWICE}
-        runs = (name for name in self.places if posixpath.basename(name) in OWN_SETTINGS)
-        results = tuple(f"{name.rsplit('/', 2)[0]}/" for name in runs if name.split("/")[-3:-2] == ["results"])
-        self.own_results = {name for name in self.places if name.startswith(results) and name not in self.footage}
 
     def name_of(self, file: Path | str) -> str:
         """The name of a file on the disk."""
@@ -141,7 +135,7 @@ class SetFiles:
         states = []
         own = f"{self.name_of(results)}/"
         for name, place in sorted(self.places.items()):
-            if not (self.is_hidden(name) or name in self.own_results or name.startswith(own)):
+            if not (self.is_hidden(name) or name.startswith(own)):
                 with suppress_file_faults(OSError, ValueError):
                     state = os.stat(place.file)
                     states.append(f"{name!a} {state.st_size} {state.st_mtime_ns} {os.path.islink(place.file)}")

@@ -106,8 +106,6 @@ def _why_left_out(examples: Examples, name: str) -> str:
     *folders, file = name.split("/")
     if name in files.excluded or name in examples.owners:
         return examples.described(name)
-    if name in files.own_results:
-        return "a result of vidmem"
     if files.is_hidden(name):
         return "a hidden file"
     if name.startswith("../"):
