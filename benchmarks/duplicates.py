@@ -110,10 +110,12 @@ def scored(truth, items, pairs, verbose=False):
         if kept.query("piece == @own.piece and start_s <= @own.start_s + 0.5 and end_s >= @own.end_s - 0.5").empty
     ]  # fmt: skip
     best = known.loc[items.loc[items["keep"] & (items["group"].fillna("") != ""), "file"], "edit"].fillna("none").value_counts()
+    dropped = known.drop(index=kept.index)["edit"].fillna("none").value_counts()
     if verbose:
         for title, own in (("missed", missed), ("false", false)):
             print(title, *(known.loc[[*pair]].to_csv(header=False, float_format="%.1f") for pair in own), sep="\n")
-    return f"{counts}; seconds right in {placed} of {partial}; footage lost with {lost}; edits of the kept: {best.to_dict()}"
+    edits = f"edits of the kept: {best.to_dict()}, and of the dropped: {dropped.to_dict()}"
+    return f"{counts}; seconds right in {placed} of {partial}; footage lost with {lost}; {edits}"
 
 
 def timed(command, **how):

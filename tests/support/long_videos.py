@@ -53,10 +53,10 @@ EDITS = {
 }
 
 
-def write(path, frames, **options):
+def write(path, frames, crf=20, **options):
     path.parent.mkdir(parents=True, exist_ok=True)
     with av.open(str(path), "w", options=options) as file:
-        stream = file.add_stream("libx264", rate=FPS, options={"crf": "20", "preset": "veryfast", "g": "24"})
+        stream = file.add_stream("libx264", rate=FPS, options={"crf": str(crf), "preset": "veryfast", "g": "24"})
         stream.height, stream.width, stream.pix_fmt = *frames.shape[1:3], "yuv420p"
         for frame in frames:
             file.mux(stream.encode(av.VideoFrame.from_ndarray(np.ascontiguousarray(frame), format="rgb24")))

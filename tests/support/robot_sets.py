@@ -42,7 +42,9 @@ def robot_set(root, version, episodes, dtype="video"):
     times = np.cumsum([0, *map(len, tables)]) / FPS
     listed[["data/chunk_index", "data/file_index"]] = 0
     for camera in videos:
-        write(root / f"videos/{camera}/chunk-000/file-000.mp4", np.concatenate([episode[camera] for episode in episodes]))
+        write(
+            root / f"videos/{camera}/chunk-000/file-000.mp4", np.concatenate([episode[camera] for episode in episodes]), crf=0
+        )
         listed[[f"videos/{camera}/chunk_index", f"videos/{camera}/file_index"]] = 0
         listed[f"videos/{camera}/from_timestamp"] = times[:-1]
         listed[f"videos/{camera}/to_timestamp"] = times[1:]

@@ -226,7 +226,11 @@ def test_a_split_is_not_read_again_and_an_audit_names_the_groups(folder, split, 
 
 
 def test_an_audit_of_images_has_the_groups_and_follows_the_decisions_of_duplicates(folder):
-    images = {"coffee.png": data.coffee(), "a.jpg": data.coffee()[::2, ::2], "cat.png": data.chelsea()}
+    images = {
+        "coffee.png": data.coffee(),
+        "a.jpg": np.asarray(Image.fromarray(data.coffee()).resize((300, 200))),
+        "cat.png": data.chelsea(),
+    }
     for name, own in (("images", images), ("drawn", {"copy.jpg": data.coffee()})):
         (folder / name).mkdir()
         for file, pixels in own.items():

@@ -78,7 +78,7 @@ def test_lists_of_episodes_refer_to_the_source_on_request_and_until_copies_are_a
 
 @pytest.mark.parametrize("given", ["set", "set/metadata.csv"])
 def test_the_segments_of_one_file_are_compared_and_split(shots, tmp_path, monkeypatch, given):
-    write(tmp_path / "set/film.mp4", np.concatenate(shots))
+    write(tmp_path / "set/film.mp4", np.concatenate(shots), crf=0)
     starts = np.arange(4) * 1.5
     pd.DataFrame({"file_name": "film.mp4", "start": starts, "end": starts + 1.5}).to_csv("set/metadata.csv", index=False)
     split = vidmem.split(given, "data", 0.34, **FAST)

@@ -17,7 +17,7 @@ import vidmem
 from long_videos import film, seconds, write
 from rough_flow import rough_flow
 from vidmem._audit import steps
-from vidmem._base.cache import _unpacked
+from vidmem._base.cache import unpacked_value
 from vidmem._base.machine.file_locks import hold_locks
 from vidmem._cli.command import snakemake_call
 from vidmem._datasets.items import guesses
@@ -103,7 +103,7 @@ def leaks(places, frames):
     assert what_shows(frames[0, ::4, ::4, 1] / 255, known) == "an image"
     for file in places.home.glob("features/*.sqlite"):
         with closing(sqlite3.connect(file)) as database:
-            values += [_unpacked(*row) for row in database.execute("SELECT key, value FROM entries")]
+            values += [unpacked_value(*row) for row in database.execute("SELECT key, value FROM entries")]
     assert len(values) >= 2
     assert not any(value is None for value in values)
     found = {what_shows(part, known) for part in parts_of(values)} - {""}

@@ -6,7 +6,7 @@ import zipfile
 import av
 import numpy as np
 import pytest
-from PIL import Image, ImageDraw
+from PIL import ExifTags, Image, ImageDraw
 from skimage import data
 
 import vidmem
@@ -147,3 +147,41 @@ def test_a_lossless_video_is_not_dropped_for_its_encoding(sets):
     found = vidmem.duplicates(sets[0], **FAST)
     assert "master.mkv" in found.keep
     assert {*found.pairs["relation"]} == {"duplicate"}
+
+
+def test_of_equal_pixels_the_richer_sound_and_the_metadata_are_kept(sets):
+    train, _ = sets
+    mute = write(train / "mute.mp4", seconds("one", 3, 6))
+    with_tracks(train / "master.mkv", mute, melody(0), codec="pcm_s16le")
+    with_tracks(train / "a.mp4", mute, melody(0))
+    exif = Image.Exif()
+    exif[ExifTags.Base.Model] = "a camera"
+    PHOTOGRAPH.save(train / "as-taken.jpg", exif=exif)
+    PHOTOGRAPH.save(train / "a.jpg")
+    assert vidmem.duplicates(train, **FAST).keep == ["as-taken.jpg", "master.mkv"]
+
+
+def test_frames_and_videos_keep_a_transparency_that_begins_late(sets):
+    flat = seconds("one", 3, 5).copy()
+    alpha = np.full((*flat.shape[:3], 1), 255, np.uint8)
+    flat[5:, :20], alpha[5:, :20] = 255, 0
+    for name, frames in {"a": flat, "clear": np.concatenate([flat, alpha], axis=3)}.items():
+        (sets[0] / name).mkdir()
+        with av.open(str(sets[1] / f"{name}.mov"), "w") as file:
+            layout = "rgb24" if name == "a" else "rgba"
+            stream = file.add_stream("png", rate=FPS, height=flat.shape[1], width=flat.shape[2], pix_fmt=layout)
+            for number, frame in enumerate(frames):
+                Image.fromarray(frame).save(sets[0] / name / f"frame_{number:04d}.png")
+                file.mux(stream.encode(av.VideoFrame.from_ndarray(frame, layout)))
+            file.mux(stream.encode())
+    for folder in sets:
+        (kept,) = vidmem.duplicates(folder, **FAST).keep
+        assert kept.startswith("clear")
+
+
+def test_an_array_keeps_its_depth_and_only_equal_values_are_dropped(sets):
+    levels = np.asarray(PHOTOGRAPH)[None]
+    np.save(sets[0] / "a.npy", levels)
+    fine = [(levels + np.random.default_rng(seed).uniform(-0.4, 0.4, levels.shape)).clip(0, 255) / 255 for seed in (0, 0, 1)]
+    np.save(sets[0] / "floats.npy", np.concatenate(fine).astype(np.float32))
+    assert vidmem.duplicates(sets[0], **FAST).keep == ["floats.npy#0", "floats.npy#2"]

@@ -11,7 +11,10 @@ from refusals import refused
 from vidmem._base import store
 from vidmem._base.folder_walk import walk_folder
 from vidmem._base.machine.file_locks import hold_locks
+from vidmem._listing.folders.named_files import walk_source
 from vidmem._run.door import RunFolder, left_out_runs
+from vidmem._workflow.setup.given_sets import sample_sets
+from vidmem._workflow.setup.path_words import SEPARATOR, expanded
 
 ROOT = Path("results/exp1")
 SETTINGS, COPY = ROOT / "audit.yaml", ROOT / ".written.yaml"
@@ -83,6 +86,35 @@ def test_no_listing_enters_a_run():
     assert [entry.path.name for entry in walk_folder(ROOT / "figures")] == ["pair.png"]  # somebody has asked for these
     refused(lambda: list(walk_folder(ROOT)), "results of a run", str(ROOT))
     assert len(left_out_runs([".", "results", "results/mine", "train"])) == 2
+
+
+def test_no_wildcard_leads_into_a_run():
+    RunFolder(ROOT).note({})
+    mine = ["results/a.png", "results/mine/b.png"]
+    put(*mine, ROOT / "figures/pair.png", "results/weights/a.png")
+    assert expanded("results/**/*.png") == mine
+    assert expanded("results/*") == ["results/a.png", "results/mine"]
+    assert [entry.path.as_posix() for entry in walk_source({"path": "results", "only": ["**/*.png"]})] == mine
+    assert expanded("results/exp1/figures/*.png") == ["results/exp1/figures/pair.png"]  # somebody has asked for these
+
+
+def test_files_of_its_own_folder_that_a_shell_has_found_are_refused():
+    RunFolder(ROOT).note({})
+    put("results/a.png", ROOT / "figures/pair.png")
+    (samples,) = sample_sets(SEPARATOR.join(["results/a.png", "results/exp1/figures/pair.png"]))
+    refused(lambda: RunFolder(ROOT, samples.paths), "pair.png", "--name NAME")
+
+
+def test_a_folder_of_data_that_a_release_has_written_into_is_named():
+    put("a.png", "people/b.png", "people/invmm.json", "people/invmm.csv")
+    assert [(entry.path.name, entry.status) for entry in walk_folder(Path())] == [("a.png", ""), ("people", "skipped")]
+
+
+def test_a_file_of_the_user_is_not_taken_for_a_lock():
+    put("uv.lock", text="version = 1")
+    with RunFolder(Path("uv")) as folder:
+        refused(folder.lock, "uv.lock", "other content")
+    assert Path("uv.lock").read_text() == "version = 1"
 
 
 def test_settings_are_not_written_while_another_start_has_the_lock():

@@ -425,7 +425,7 @@ def load_all(entries: Sequence[Entry]) -> list[Any]:
     """The value of each of some entries of one kind; None where it has none."""
     active = entries[0].cache if entries else None
     found = active.load([entry.key for entry in entries if entry.key]) if active else {}
-    return [_unpacked(entry.key, found[entry.key]) if entry.key and entry.key in found else None for entry in entries]
+    return [unpacked_value(entry.key, found[entry.key]) if entry.key and entry.key in found else None for entry in entries]
 
 
 def save_all(values: Sequence[tuple[Entry, Any]]) -> None:
@@ -515,7 +515,7 @@ def _packed(key: bytes, value: Any, raw: bool = False) -> bytes:
     return RAW + zlib.adler32(content).to_bytes(4) + content if raw else zlib.compress(content, 1, wbits=31)
 
 
-def _unpacked(key: bytes, packed: bytes) -> Any:
+def unpacked_value(key: bytes, packed: bytes) -> Any:
     """The value of _packed; None if it is damaged, or is that of another key."""
     offset = 0
 

@@ -15,7 +15,7 @@ from typing import NamedTuple
 from ..errors import VidmemError
 from .file_faults import cause_of
 from .machine.faults import raise_if_machine_fault, suppress_file_faults
-from .run_marks import is_beside_runs, is_run
+from .run_marks import MARK, is_beside_runs, is_run
 
 ATTRIBUTES = "._"
 """How the names of files begin that macOS writes beside others where a disk cannot keep their attributes."""
@@ -86,6 +86,8 @@ def walk_folder(root: Path) -> Iterator[Entry]:
                 if entry.path == root:
                     hint = "move your own files out of it, or name them by a pattern such as 'FOLDER/*.png'"
                     raise VidmemError("a folder of videos or images", "the results of a run of vidmem", str(root), hint)
+                if entry.path.parent.name != "results" and not os.path.exists(entry.path / MARK):  # it may have other files
+                    found.append(Entry(entry.path, "the folder holds the results of a run of vidmem", "skipped"))
                 continue
             for inner in (one for one in entries if not is_beside_runs(one.path)):
                 (found if not inner.folder else links if inner.linked else waiting).append(inner)

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import glob
 import os
 from collections.abc import Collection
 from contextlib import suppress
+from functools import cache
+from itertools import takewhile
 from pathlib import Path
 
 MARK = ".vidmem-run.json"
@@ -47,6 +50,22 @@ def is_beside_runs(path: Path) -> bool:
     """Whether runs have put a file or a folder outside their own: a lock, weights, or Snakemake's records."""
     is_in_results = (path.name == "weights" or path.name.endswith(".lock")) and path.parent.name == "results"
     return is_in_results or path.name == ".snakemake"
+
+
+def matches_outside_runs(pattern: str, root: Path = Path()) -> list[str]:
+    """What a shell finds for a pattern in a folder, except where a wildcard has led to something that runs have written."""
+    stated = len([*takewhile(lambda part: not glob.has_magic(part), Path(pattern).parts)])
+
+    @cache
+    def is_ours(path: Path) -> bool:
+        if len(path.parts) <= stated:
+            return False
+        with suppress(OSError):  # most matches are files
+            if is_run(root / path, os.listdir(root / path)):
+                return True
+        return is_beside_runs(Path(os.path.abspath(root / path))) or is_ours(path.parent)
+
+    return [name for name in glob.glob(pattern, root_dir=root, recursive=True) if not is_ours(Path(name))]
 
 
 def _names_its_folder(configuration: Path) -> bool:

@@ -70,6 +70,21 @@ def content_at(place: Place, look: Look = USUAL) -> Content:
     return _of_array(path, look, *values) if kind == ARRAY else path
 
 
+def stored_frames(place: Place) -> Iterator[File | np.ndarray]:
+    """The frames at a place with all their bits and channels: one file, a file for each, or arrays [H, W, C].
+
+    Raises:
+        ClipError: they are not there.
+    """
+    kind, *values = parse_part(place.part)
+    # With a rate, a single image is a reel, too.
+    content = _of_array(Path(place.file), USUAL, 1.0, *values[1:]) if kind == ARRAY else content_at(place)
+    if not isinstance(content, Reel):
+        yield content
+    elif content.stored:
+        yield from map(content.stored, range(len(content.seconds)))
+
+
 def _of_page(path: Path, offset: int, plane: int, member: str) -> bytes:
     check_file(path)
     with LOADING:
@@ -133,7 +148,7 @@ def _of_images(
     def mark() -> bytes:
         return digest_of([str(count).encode(), *map(marked, spread(range(count), MARKED))])
 
-    return Reel([1 / rate] * count, frame, mark, [*notes])
+    return Reel([1 / rate] * count, frame, mark, [*notes], stored=content)
 
 
 def _of_array(
@@ -156,7 +171,7 @@ def _of_array(
     def mark() -> bytes:
         return digest_of(stored(number).tobytes() for number in spread(range(count), MARKED))
 
-    return Reel([1 / rate] * count, frame, mark) if rate else frame(0)[0][None]
+    return Reel([1 / rate] * count, frame, mark, stored=stored) if rate else frame(0)[0][None]
 
 
 def glimpses(place: Place, times: tuple[float, ...] = (0.0,), look: Look = USUAL) -> list[np.ndarray]:

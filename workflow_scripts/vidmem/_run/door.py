@@ -3,7 +3,7 @@
 Special cases:
     * A run takes a folder that is new, that holds no file, or that is a run of vidmem already. Any other folder is refused.
     * Training data, held-out data and samples may not lie in the folder of their own run. Where they lie around it, as with
-      `--training .`, the folders of all runs are left out.
+      `--training .` or a pattern with `**`, the folders of all runs are left out.
     * A command takes the lock before it reads or writes the settings of a run. A dry run, `preflight`, `estimate` and `trial`
       take it only if they change the settings.
 """

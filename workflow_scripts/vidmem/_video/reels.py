@@ -42,6 +42,7 @@ class Reel:
         mark: gives bytes that change when the frames do.
         traits: notes on all frames.
         damage: why there may be more frames; '' if there are none.
+        stored: gives a frame with all its bits and channels, as its image file or as an array [H, W, C].
     """
 
     seconds: Sequence[float]
@@ -49,6 +50,7 @@ class Reel:
     mark: Callable[[], bytes] = bytes
     traits: Sequence[str] = ()
     damage: str = ""
+    stored: Callable[[int], File | np.ndarray] | None = None
 
 
 class ReelVideo:

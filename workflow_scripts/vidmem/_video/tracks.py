@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, field
 
 import av
 import numpy as np
@@ -17,19 +16,8 @@ INTERLEAVING_S = 2.0
 """Seconds by which a packet may lie before or after those of its time in other streams."""
 
 
-@dataclass
-class Sound:
-    """A sound track.
-
-    Attributes:
-        start_s: when its first block is played, in seconds from the first frame of the video.
-        blocks: consecutive samples at SOUND_HZ, float32 [channels, n] each, -1..1.
-        is_whole: false if some of it could not be decoded.
-    """
-
-    start_s: float = 0.0
-    blocks: list[np.ndarray] = field(default_factory=list)
-    is_whole: bool = True
+class SoundError(Exception):
+    """Some of a sound track cannot be decoded."""
 
 
 def packets_within(
@@ -40,6 +28,8 @@ def packets_within(
     Raises:
         av.FFmpegError: the file is damaged.
     """
+    if not streams:  # FFmpeg would give those of all
+        return
     origin = _first_second(container)
     if start_s > INTERLEAVING_S and container.duration and container.format.name not in UNSEEKABLE:
         container.seek(round((origin + start_s - INTERLEAVING_S) * av.time_base))
@@ -58,27 +48,36 @@ def _first_second(container: av.container.InputContainer) -> float:
     return float((video.start_time or 0) * video.time_base)
 
 
-def sounds_of(file: File, start_s: float, end_s: float) -> list[Sound]:
-    """Each sound track of a file, at least between two seconds. Raises ClipError if the file cannot be opened."""
+def count_sounds(file: File) -> int:
+    """The number of its sound tracks. Raises ClipError if the file cannot be opened."""
     with open_container(file) as container:
-        count = len(container.streams.audio)
-    return [_sound(file, number, start_s, end_s) for number in range(count)]
+        return len(container.streams.audio)
 
 
-def _sound(file: File, number: int, start_s: float, end_s: float) -> Sound:
-    sound = Sound()
+def sound_blocks(file: File, number: int, start_s: float, end_s: float) -> Iterator[tuple[float, np.ndarray]]:
+    """Consecutive parts of a sound track between two seconds of the video: the second of each, and its samples.
+
+    The samples are at SOUND_HZ, float32 [channels, n], -1..1.
+
+    Raises:
+        SoundError: the track is damaged from here on.
+        ClipError: the file cannot be opened.
+    """
     resampler = av.AudioResampler(format="flt", rate=SOUND_HZ)
+    reached = None
     with open_container(file) as container:
         try:
             for second, packet in packets_within(container, [container.streams.audio[number]], start_s, end_s):
-                if not sound.blocks:
-                    sound.start_s = second
                 for block in (block for frame in packet.decode() for block in resampler.resample(frame)):
-                    sound.blocks.append(block.to_ndarray().reshape(block.samples, -1).T)
+                    reached = second if reached is None else reached
+                    first, end = (int(min(max(0.0, one - reached) * SOUND_HZ, block.samples)) for one in (start_s, end_s))
+                    if first < end:
+                        yield reached + first / SOUND_HZ, block.to_ndarray().reshape(block.samples, -1).T[:, first:end]
+                    reached += block.samples / SOUND_HZ
+            return
         except (av.FFmpegError, ValueError, IndexError) as error:
             raise_unless_damage(error, file)
-            sound.is_whole = False
-    return sound
+    raise SoundError
 
 
 def other_tracks_of(file: File, start_s: float, end_s: float) -> set[int] | None:
@@ -91,7 +90,7 @@ def other_tracks_of(file: File, start_s: float, end_s: float) -> set[int] | None
         main = main_stream(container)
         streams = [*container.streams.subtitles, *(one for one in moving_streams(container) if one.index != main.index)]
         try:
-            packets = packets_within(container, streams, start_s, end_s) if streams else ()
+            packets = packets_within(container, streams, start_s, end_s)
             return {hash(_payload(packet)) for second, packet in packets if start_s <= second < end_s} - {hash(b"")}
         except (av.FFmpegError, ValueError, IndexError) as error:
             raise_unless_damage(error, file)

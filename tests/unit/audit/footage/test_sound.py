@@ -1,12 +1,14 @@
 """A video lacks the sound of another unless it has every track, however that was encoded."""
 
+from pathlib import Path
+
 import numpy as np
 import pytest
 
 from long_videos import write
 from sounding_videos import RATE, melody, with_tracks
 from vidmem._audit.footage.shared_footage import Span
-from vidmem._audit.footage.sound import SOUND, SUBTITLES, unmatched_tracks
+from vidmem._audit.footage.sound import SOUND, SPECTRA_HZ, SUBTITLES, tracks_of, unmatched_tracks
 from vidmem._datasets.recording import Recording
 
 TUNE, OTHER = melody(0), melody(1)
@@ -40,6 +42,12 @@ CASES = {
     "a second track": ([TUNE], [TUNE, OTHER], True, False),
     "tracks in another order": ([OTHER, TUNE], [TUNE, OTHER], False, False),
     "mono": ([TUNE], [STEREO], True, False),
+    "two voices and their mix": (
+        [np.vstack([TUNE, OTHER])],
+        [np.vstack([TUNE + OTHER, np.roll(TUNE + OTHER, 1)]) / 2],
+        True,
+        True,
+    ),
     "mono on two channels": ([TUNE], [TUNE.repeat(2, axis=0)], False, False),
     "quieter": ([TUNE / 4], [TUNE], False, False),
 }
@@ -61,6 +69,16 @@ def test_an_excerpt_has_the_sound_of_its_own_seconds(video, start_s, wanted):
     whole = melody(4, 10)
     excerpt = video("excerpt.mp4", whole[:, 5 * RATE : 8 * RATE])
     assert unmatched_tracks(excerpt, video("whole.mp4", whole), Span(0, 3, start_s, start_s + 3)) == wanted
+
+
+def test_the_spectra_do_not_depend_on_how_much_is_decoded_at_once(video, monkeypatch):
+    file = Path(video("a.mp4", STEREO).file)
+    (at_once,), _ = tracks_of(file, 0.5, 2.5)
+    monkeypatch.setattr("vidmem._audit.footage.sound.BLOCKS_TOGETHER", 1)
+    (in_parts,), _ = tracks_of(file, 0.5, 2.5)
+    assert in_parts.start_s == at_once.start_s == pytest.approx(0.5, abs=1e-3)
+    assert at_once.levels.shape[1] == pytest.approx(2 * SPECTRA_HZ, abs=1)
+    np.testing.assert_allclose(in_parts.levels, at_once.levels, atol=1e-3)
 
 
 def test_subtitles_need_their_match(video):

@@ -60,16 +60,31 @@ def _is_lossless_webp(content: bytes) -> bool:
     return name == b"VP8L"
 
 
+def sound_bits(video: Recording, start_s: float) -> float:
+    """Bits of all its sound tracks in some seconds from `start_s` on; NaN if they are not known. Errors: see bits_per_pixel."""
+    if (file := container_of(video)) is None:
+        return 0.0
+    with open_container(file) as container:
+        return 8 * sum(_packet_sizes(file, container, container.streams.audio, start_s))
+
+
 def _of_video(file: File, start_s: float) -> float:
     with open_container(file) as container:
         stream = main_stream(container)
-        try:
-            sizes = [packet.size for _, packet in packets_within(container, [stream], start_s, start_s + MAX_MEASURED_S)]
-        except (av.FFmpegError, ValueError, IndexError) as error:
-            raise_unless_damage(error, file)
-            return math.nan
+        sizes = _packet_sizes(file, container, [stream], start_s)
         rate = float(stream.average_rate or stream.guessed_rate or math.nan)
         return 8 * sum(sizes) * rate / max(1, sum(map(bool, sizes)) * math.prod(stored_size(stream)))
+
+
+def _packet_sizes(
+    file: File, container: av.container.InputContainer, streams: Sequence[av.stream.Stream], start_s: float
+) -> list[float]:
+    """Bytes of the packets of some streams; [NaN] if the file is damaged."""
+    try:
+        return [packet.size for _, packet in packets_within(container, streams, start_s, start_s + MAX_MEASURED_S)]
+    except (av.FFmpegError, ValueError, IndexError) as error:
+        raise_unless_damage(error, file)
+        return [math.nan]
 
 
 def is_jpeg_of(image: Recording, source: Recording, greys: Sequence[np.ndarray]) -> bool:

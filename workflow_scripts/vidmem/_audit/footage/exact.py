@@ -6,17 +6,19 @@ import hashlib
 from collections.abc import Iterator
 from dataclasses import replace
 from itertools import groupby, zip_longest
+from pathlib import Path
 
 import cv2
 import numpy as np
 
+from ..._base.cache import remembered_hash
 from ..._base.hashes import hash_frames
 from ..._base.identity import hash_text
 from ..._base.machine.faults import suppress_file_faults
 from ..._datasets.recording import Recording
-from ..._video.files import open_content
+from ..._video.files import File, open_content
 from .same_frames import FULL_SIDE, at_every_frame
-from .traits import file_of
+from .traits import file_of, frames_as_stored
 
 
 def byte_digest(video: Recording) -> str:
@@ -26,8 +28,7 @@ def byte_digest(video: Recording) -> str:
     """
     if (file := file_of(video)) is None:
         return ""
-    with open_content(file) as content:
-        whole = hashlib.file_digest(content, "sha256").hexdigest()  # type: ignore[call-overload]
+    whole = remembered_hash(file) if isinstance(file, Path) else hashlib.sha256(file).hexdigest()
     return hash_text(whole, float(video.start_s), video.end_s, video.crop)
 
 
@@ -48,15 +49,16 @@ def have_equal_pixels(one: Recording, other: Recording) -> bool:
 
 
 def have_equal_levels(one: Recording, other: Recording) -> bool:
-    """Whether two image files have equal values in all their bits and channels, of which frames show only a part."""
-    own, theirs = _levels(one), _levels(other)
-    return own is not None and theirs is not None and np.array_equal(own, theirs)
+    """Whether two images, arrays or runs of frames have equal values in all their bits and channels. Frames show only a part."""
+    pairs = zip_longest(map(_levels, frames_as_stored(one)), map(_levels, frames_as_stored(other)))
+    return all(own is not None and theirs is not None and np.array_equal(own, theirs) for own, theirs in pairs)
 
 
-def _levels(image: Recording) -> np.ndarray | None:
-    if (file := file_of(image)) is not None:
-        with open_content(file) as content, suppress_file_faults(cv2.error):
-            return cv2.imdecode(np.frombuffer(content.read(), np.uint8), cv2.IMREAD_UNCHANGED)
+def _levels(frame: File | np.ndarray) -> np.ndarray | None:
+    if isinstance(frame, np.ndarray):
+        return np.nan_to_num(frame)
+    with open_content(frame) as content, suppress_file_faults(cv2.error):
+        return cv2.imdecode(np.frombuffer(content.read(), np.uint8), cv2.IMREAD_UNCHANGED)
     return None
 
 

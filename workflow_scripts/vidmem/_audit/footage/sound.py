@@ -11,6 +11,8 @@ Special cases:
 from __future__ import annotations
 
 import math
+from collections.abc import Iterator
+from itertools import islice
 from typing import NamedTuple
 
 import cv2
@@ -18,7 +20,8 @@ import numpy as np
 from numpy.lib.stride_tricks import sliding_window_view
 
 from ..._datasets.recording import Recording
-from ..._video.tracks import SOUND_HZ, Sound, other_tracks_of, sounds_of
+from ..._video.files import File
+from ..._video.tracks import SOUND_HZ, SoundError, count_sounds, other_tracks_of, sound_blocks
 from .shared_footage import MAX_OWN_S, Span
 from .traits import container_of
 
@@ -38,6 +41,8 @@ MAX_BAND_DB = 6.0
 """Difference in one band and spectrum that an encoder explains."""
 STRETCH_S, MAX_DIFFERING_BANDS = 0.5, 0.5
 """Two tracks differ if, on average over some stretch, more than so many bands of a spectrum do."""
+BLOCKS_TOGETHER = 512
+"""Decoded blocks that are in memory at once, about ten seconds."""
 MIN_CHANNEL_POWER = 1e-3
 """Power of what is a channel's own, as a share of the loudest one, from which it is no copy of the others."""
 
@@ -47,13 +52,14 @@ class Track(NamedTuple):
 
     Attributes:
         start_s: the middle of its first spectrum, in seconds of the file.
-        levels: of the mean of its channels, in dB, float32 [spectra, bands].
-        channels: how many of them are distinct.
+        levels: of the mean of its channels and of the first one, in dB, float32 [2, spectra, bands].
+        channels, distinct_channels: how many it stores, and how many of them are no mix of the others.
     """
 
     start_s: float
     levels: np.ndarray
     channels: int
+    distinct_channels: int
 
 
 def unmatched_tracks(video: Recording, other: Recording, span: Span) -> list[str]:
@@ -74,15 +80,14 @@ def unmatched_tracks(video: Recording, other: Recording, span: Span) -> list[str
     other_file = container_of(other)
     unmatched = []
 
-    sounds = sounds_of(file, *own_seconds)
-    tracks = [track for sound in sounds if (track := track_of(sound, *own_seconds))]
-    offered = []
+    tracks, is_whole = tracks_of(file, *own_seconds)
+    offered: list[Track] = []
     if tracks and other_file:
-        end_s = max(track.start_s + len(track.levels) / SPECTRA_HZ for track in tracks)
+        end_s = max(track.start_s + track.levels.shape[1] / SPECTRA_HZ for track in tracks)
         seconds = other_seconds[0], speed * end_s + shift_s + 2 * MAX_SHIFT_S  # a film is not read to its end for each excerpt
-        offered = [track for sound in sounds_of(other_file, *seconds) if (track := track_of(sound, *seconds))]
+        offered = tracks_of(other_file, *seconds)[0]
     has_all = all(any(is_within(track, one, speed, shift_s) for one in offered) for track in tracks)
-    if not has_all or not all(sound.is_whole for sound in sounds):
+    if not has_all or not is_whole:
         unmatched.append(SOUND)
 
     packets = other_tracks_of(file, *own_seconds)
@@ -91,38 +96,61 @@ def unmatched_tracks(video: Recording, other: Recording, span: Span) -> list[str
     return unmatched
 
 
-def track_of(sound: Sound, start_s: float = 0.0, end_s: float = math.inf) -> Track | None:
-    """The part of a sound between two seconds; None if it is silent."""
-    if not sound.blocks:
-        return None
-    samples = np.nan_to_num(np.concatenate(sound.blocks, axis=1))
-    first, end = np.clip((np.array([start_s, end_s]) - sound.start_s) * SOUND_HZ, 0, samples.shape[1]).astype(int)
-    samples = samples[:, first:end]
-    if np.abs(samples).max(initial=0) <= SILENCE:
-        return None
-    powers = np.linalg.eigvalsh(samples @ samples.T)
-    windows = sliding_window_view(np.pad(samples.mean(axis=0), WINDOW // 2), WINDOW)[::HOP]
-    edges = (BAND_EDGES * WINDOW / SOUND_HZ).round().astype(int)
-    bands = [
-        np.add.reduceat(np.abs(np.fft.rfft(part * np.hanning(WINDOW))) ** 2, edges, axis=1)[:, :-1]
-        for part in np.array_split(windows, len(windows) // 4096 + 1)
-    ]
-    levels = 10 * np.log10(np.concatenate(bands) + 1e-12).astype(np.float32)
-    return Track(sound.start_s + first / SOUND_HZ, levels, int((powers > MIN_CHANNEL_POWER * powers.max()).sum()))
+def tracks_of(file: File, start_s: float, end_s: float) -> tuple[list[Track], bool]:
+    """The audible tracks of a file between two seconds, and whether none is left out for its damage. Raises ClipError."""
+    tracks, is_whole = [], True
+    for number in range(count_sounds(file)):
+        try:
+            tracks.append(_track(sound_blocks(file, number, start_s, end_s)))
+        except SoundError:
+            is_whole = False
+    return [track for track in tracks if track], is_whole
 
 
-def is_within(track: Track, other: Track, speed: float = 1.0, shift_s: float = 0.0) -> bool:
+def _track(blocks: Iterator[tuple[float, np.ndarray]]) -> Track | None:
+    """The spectra of some sound_blocks; None if they are silent. The samples of a film would not fit into memory."""
+    rim = rest = np.zeros((2, WINDOW // 2), np.float32)
+    starts, levels, products, peak = [], [], [], 0.0
+    while batch := [*islice(blocks, BLOCKS_TOGETHER)]:
+        samples = np.nan_to_num(np.concatenate([block for _, block in batch], axis=1))
+        starts.append(batch[0][0])
+        products.append(samples @ samples.T)
+        peak = max(peak, np.abs(samples).max())
+        signals = np.hstack([rest, [samples.mean(axis=0), samples[0]]])
+        levels.append(_levels(signals))
+        rest = signals[:, levels[-1].shape[1] * HOP :]
+    if peak <= SILENCE:
+        return None
+    levels.append(_levels(np.hstack([rest, rim])))
+    powers = np.linalg.eigvalsh(np.sum(products, axis=0))
+    return Track(starts[0], np.concatenate(levels, axis=1), len(powers), int((powers > MIN_CHANNEL_POWER * powers.max()).sum()))
+
+
+def _levels(signals: np.ndarray) -> np.ndarray:
+    """Loudness in dB of each whole window of some signals [2, n], as float32 [2, spectra, bands]."""
+    starts = np.arange(0, signals.shape[1] - WINDOW + 1, HOP)
+    powers = np.abs(np.fft.rfft(signals[:, starts[:, None] + np.arange(WINDOW)] * np.hanning(WINDOW))) ** 2
+    bands = np.add.reduceat(powers, (BAND_EDGES * WINDOW / SOUND_HZ).round().astype(int), axis=2)[..., :-1]
+    return 10 * np.log10(bands + 1e-12).astype(np.float32)
+
+
+def is_within(track: Track, other: Track, speed: float, shift_s: float) -> bool:
     """Whether another track has the same sound, and plays second t of the first at about speed * t + shift_s."""
-    return other.channels >= track.channels and differing_bands(track, other, speed, shift_s) <= MAX_DIFFERING_BANDS
+    # Two voices on two channels have the mean of their mix.
+    signals = range(2 if track.distinct_channels > 1 and track.channels == other.channels else 1)
+    return other.distinct_channels >= track.distinct_channels and all(
+        _differing_bands(track, other, signal, speed, shift_s) <= MAX_DIFFERING_BANDS for signal in signals
+    )
 
 
-def differing_bands(track: Track, other: Track, speed: float = 1.0, shift_s: float = 0.0) -> float:
+def _differing_bands(track: Track, other: Track, signal: int, speed: float, shift_s: float) -> float:
     """Mean number of bands that differ in the worst stretch of a track, at the best shift and at equal loudness."""
-    rim = min(round(MAX_OWN_S * SPECTRA_HZ), len(track.levels) // 4)  # encoders pad the ends, and cuts miss them
-    own = track.levels[rim : len(track.levels) - rim]
+    own, offered = track.levels[signal], other.levels[signal]
+    rim = min(round(MAX_OWN_S * SPECTRA_HZ), len(own) // 4)  # encoders pad the ends, and cuts miss them
+    own = own[rim : len(own) - rim]
     seconds = speed * (track.start_s + (rim + np.arange(len(own))) / SPECTRA_HZ) + shift_s
     places = ((seconds - other.start_s) * SPECTRA_HZ).round().astype(int) + 1
-    padded = np.pad(other.levels, ((1, 1), (0, 0)), constant_values=other.levels.min())
+    padded = np.pad(offered, ((1, 1), (0, 0)), constant_values=offered.min())
     peaks = cv2.dilate(own.max(axis=1, keepdims=True), np.ones((2 * round(NEARBY_S * SPECTRA_HZ) + 1, 1), np.uint8))
     floor = np.maximum(peaks - RANGE_DB, own.max() - WHOLE_RANGE_DB)
     is_audible = own >= floor + RANGE_DB / 2

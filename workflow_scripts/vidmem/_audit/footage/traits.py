@@ -3,12 +3,18 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Iterator
 from pathlib import Path
 
 import av
 import numpy as np
+from PIL import ImageSequence
+from PIL.ExifTags import Base
 
 from ..._base.machine.faults import suppress_file_faults
+from ..._datasets.contents import stored_frames
+from ..._datasets.items.item import Place
+from ..._datasets.items.places import parse_part
 from ..._datasets.layouts import LAYOUTS
 from ..._datasets.recording import Recording
 from ..._video.container import has_alpha_track, main_stream, open_container
@@ -21,17 +27,27 @@ from ..._video.tiff_pages import stack_of
 
 TRANSPARENCY = "transparency"
 DEPTH = "bit depth"
+METADATA = "metadata"
+TELLING_TAGS = {Base.Make, Base.Model, Base.DateTime, Base.ImageDescription, Base.Artist, Base.Copyright, Base.GPSInfo}
+TELLING_TEXTS = {"parameters", "prompt", "workflow", "Description"}
+"""Tags of EXIF, and texts of a PNG, that tell where a picture comes from. Every encoder writes some others."""
 MAX_LINKS = 40
 """Links that are followed in a row, as on Linux."""
 
 
 def traits_of(video: Recording) -> frozenset[str]:
-    """Which of TRANSPARENCY and DEPTH a recording has. Raises ClipError or OSError if its file cannot be read."""
-    content = file_of(video)
-    if content is None:
-        return frozenset()
-    found = _of_video(content) if video.fps and not is_animated(content) else _of_image(content)
-    return frozenset(name for name, is_there in found.items() if is_there)
+    """Which of TRANSPARENCY, DEPTH and METADATA a recording has. Raises ClipError or OSError if its file cannot be read."""
+    container = container_of(video)
+    found = [_of_video(container)] if container else map(_of_frame, frames_as_stored(video))
+    return frozenset(name for traits in found for name, is_there in traits.items() if is_there)
+
+
+def frames_as_stored(video: Recording) -> Iterator[File | np.ndarray]:
+    """The file of a recording, those of its numbered frames, or its frames as arrays [H, W, C]. Errors: see traits_of."""
+    if (file := file_of(video)) is not None:
+        yield file
+    elif video.held is None and parse_part(video.part)[0]:
+        yield from stored_frames(Place(video.file, video.part))
 
 
 def file_of(video: Recording) -> File | None:
@@ -53,13 +69,24 @@ def is_unusual_tiff(file: File) -> bool:
     return bool(stack_of(file).pages) and unusual_values(file) is not None
 
 
+def _of_frame(frame: File | np.ndarray) -> dict[str, bool]:
+    if isinstance(frame, np.ndarray):
+        return {DEPTH: frame.itemsize > 1, TRANSPARENCY: frame.shape[2] == 4 and bool(frame[..., 3].min() < 255)}
+    return _of_image(frame)
+
+
 def _of_image(file: File) -> dict[str, bool]:
     if is_unusual_tiff(file):
         return {DEPTH: True}
     with open_picture(file) as image:
-        has_depth = is_deep(image) or image.info.get("bit_depth", 8) > 8  # before it is decoded
-        is_transparent = image.has_transparency_data and np.asarray(image.convert("RGBA"))[..., 3].min() < 255
-        return {DEPTH: has_depth, TRANSPARENCY: bool(is_transparent)}
+        return {
+            DEPTH: is_deep(image) or image.info.get("bit_depth", 8) > 8,  # before it is decoded
+            METADATA: bool(image.getexif().keys() & TELLING_TAGS or image.info.keys() & TELLING_TEXTS),
+            TRANSPARENCY: any(
+                frame.has_transparency_data and np.asarray(frame.convert("RGBA"))[..., 3].min() < 255
+                for frame in (ImageSequence.Iterator(image) if is_animated(file) else [image])
+            ),
+        }
 
 
 def _of_video(file: File) -> dict[str, bool]:
@@ -68,8 +95,8 @@ def _of_video(file: File) -> dict[str, bool]:
         components = stream.codec_context.format.components if stream.codec_context.format else ()
         is_transparent = has_alpha_track(stream)
         if any(component.is_alpha for component in components):  # every GIF has such a plane
-            with suppress_file_faults(av.FFmpegError, StopIteration):
-                is_transparent = next(container.decode(stream)).to_ndarray(format="rgba")[..., 3].min() < 255
+            with suppress_file_faults(av.FFmpegError):
+                is_transparent = any(frame.to_ndarray(format="rgba")[..., 3].min() < 255 for frame in container.decode(stream))
         return {DEPTH: any(component.bits > 8 for component in components), TRANSPARENCY: is_transparent}
 
 

@@ -5,7 +5,7 @@ Special cases:
       size both stay, and so do a mirror image, and a sharpened, softened or grainy version. But a JPEG is dropped for the image
       that it was encoded from.
     * A file does not stand for one with 3.5 times its bits for each pixel, or for a lossless image, unless that is less sharp.
-    * Of two files with equal pixels, the lossy one is the source, and is kept.
+    * Of two files with equal pixels, the lossy one is the source, and is kept. So is the one with more bits of sound.
     * A mark that only one file has is a watermark if it lies outside the middle of the frame, and either does not move or is in
       the file of lower quality.
     * A file was cut out of a larger one if the footage continues there without a seam, cut, dissolve or loop. The larger one
@@ -26,14 +26,14 @@ from ..._datasets.recording import Recording
 from ..extract.indexing import Features
 from .detail import BLURRED, LOSSIER, UNCLEAR, UPSCALED, Detail, compare_detail
 from .edits import MARK_GRID, MIN_MARK_PIXELS, Edits, edits_of
-from .encoding import bits_per_pixel, is_jpeg_of
+from .encoding import bits_per_pixel, is_jpeg_of, sound_bits
 from .exact import have_equal_bytes, have_equal_levels, have_equal_pixels
 from .same_frames import FULL_SIDE, SIDE, SameFrame, frames_around, same_frames
 from .second_look import keyframe_scores
 from .shared_footage import MAX_OWN_S, Shared, Span
 from .sound import unmatched_tracks
 from .surroundings import CUT_REACH_S, is_compiled, is_framed
-from .traits import has_palette, traits_of
+from .traits import DEPTH, TRANSPARENCY, container_of, has_palette, traits_of
 from .views import MAX_UNSEEN
 
 EXCERPT = "an excerpt of"
@@ -53,6 +53,7 @@ LETTERBOXED = "a letterboxed version of"
 REPEATED_FRAMES = "a version with repeated frames of"
 COMPRESSED = "a JPEG made from"
 UNPACKED = "a larger file with the pixels of"
+POORER_SOUND = "a version with more compressed sound of"
 UNPROVEN = "perhaps a later encoding of"
 AS_GOOD = "as good as"
 LOSSES = EXCERPT, CROP, MARKED, GREY, PALETTE, FEWER_FRAMES, BLURRED, UPSCALED, COMPRESSED
@@ -61,6 +62,8 @@ DOUBTS = DIFFERENT, GRADED, UNCLEAR, LOSSIER, UNPROVEN, INTERPOLATED, COMPILATIO
 """Defects that end when a person calls the two files copies."""
 MIN_BITS_RATIO = 3.5
 """Ratio of the bits for each pixel from which an encoding may hold more. An excerpt or an older codec takes twice as many."""
+MIN_SOUND_RATIO = 1.2
+"""The same for the bits of one sound in two files with equal pixels, from which the richer one is kept."""
 MAX_CUT_MISS_S = 0.1
 """Seconds by which the end of a clip may miss its cut in a compilation. A cut further inside is the clip's own."""
 MIN_STORED_RATIO, MIN_DISTINCT_RATIO = 1.1, 1.4
@@ -108,10 +111,14 @@ def compare_versions(one: Features, other: Features, shared: Shared) -> Versions
     span = max(shared.spans, key=lambda span: span.end_s - span.start_s)
     bits = [bits_per_pixel(video, own.start_s) for video, own in zip(videos, (span, span.swapped()))]
     has_more_bits = [bits[side] > MIN_BITS_RATIO * bits[1 - side] for side in (0, 1)]
-    lacks = [*_beside_pixels(videos, shared, span)]
+    traits = [traits_of(video) for video in videos]
+    lacks = [*_beside_pixels(videos, traits, shared, span)]
     if have_equal_pixels(*videos):
-        has_unseen = not moves and traits_of(videos[0]) & traits_of(videos[1]) and not have_equal_levels(*videos)
-        return _versions([*lacks, (DIFFERENT, [bool(has_unseen)] * 2)], [(UNPACKED, has_more_bits)])
+        are_pictures = not any(map(container_of, videos))
+        has_unseen = are_pictures and {DEPTH, TRANSPARENCY} & traits[0] & traits[1] and not have_equal_levels(*videos)
+        sound = [sound_bits(video, own.start_s) for video, own in zip(videos, (span, span.swapped()))]
+        hints = [(POORER_SOUND, [own * MIN_SOUND_RATIO < max(sound) for own in sound]), (UNPACKED, has_more_bits)]
+        return _versions([*lacks, (DIFFERENT, [bool(has_unseen)] * 2)], hints)
 
     speed = abs(span.other_end_s - span.other_start_s) / (span.end_s - span.start_s)
     frames = [*same_frames(*videos, _moments(one, other, span) if moves else [(0.0, 0.0)], speed or 1.0)]
@@ -138,9 +145,10 @@ def _is_derived(version: Version) -> bool:
     return any(words in LOSSES for words in version.defects) or bool(version.blemish and not version.defects)
 
 
-def _beside_pixels(videos: tuple[Recording, Recording], shared: Shared, span: Span) -> Iterator[Finding]:
-    """What each file lacks of the other's sound, subtitles, transparency and bit depth."""
-    traits = [traits_of(video) for video in videos]
+def _beside_pixels(
+    videos: tuple[Recording, Recording], traits: Sequence[frozenset[str]], shared: Shared, span: Span
+) -> Iterator[Finding]:
+    """What each file lacks of the other's sound, subtitles and traits."""
     for side, (own_span, own_s) in enumerate([(span, shared.own_s), (span.swapped(), shared.other_own_s)]):
         names = sorted(traits[side] - traits[1 - side])
         if own_s < math.inf or videos[side].frames == 1:  # else the other one is an excerpt anyway

@@ -21,6 +21,8 @@ from ...errors import VidmemError
 from .system import WINDOWS
 
 NO_LOCKS = {errno.ENOLCK, errno.ENOTSUP, errno.ENOSYS}
+HOLDER = "process "
+"""How the text of a lock begins. A file such as uv.lock is the user's."""
 BEAT_S = 5.0
 PATIENCE_S = 30.0
 """Seconds without a new date after which a run on another node is taken for dead."""
@@ -139,6 +141,11 @@ def _take(path: Path, hint: str) -> BinaryIO:
     except OSError as error:
         raise VidmemError("a lock file that can be written", error.strerror, str(path), "or add --nolock") from error
     holder = _holder(file)
+    if holder.strip("\0") and not holder.startswith(HOLDER):  # a crash of the machine may leave zeros
+        file.close()
+        raise VidmemError(
+            "a lock of vidmem, or no file", "a file with other content", str(path), "move it, or take another name"
+        )
     if holder and not (known and holder.endswith(f" on {platform.node()}")) and _is_renewed(path):
         file.close()
         raise _taken(path, hint)
@@ -146,7 +153,7 @@ def _take(path: Path, hint: str) -> BinaryIO:
         print(f"{path}: {holder}, was killed. If jobs of it still run, end them.", file=sys.stderr)
     with contextlib.suppress(OSError):  # on a full disk the lock holds, too
         file.truncate(0)
-        told = f"process {os.getpid()}, since {time.strftime('%Y-%m-%d %H:%M:%S')}, on {platform.node()}"
+        told = f"{HOLDER}{os.getpid()}, since {time.strftime('%Y-%m-%d %H:%M:%S')}, on {platform.node()}"
         os.lseek(file.fileno(), WINDOWS, os.SEEK_SET)
         os.write(file.fileno(), told.encode())
     return file

@@ -483,6 +483,7 @@ UNKEPT = {
         "corpus.decode.window_start", "inversion.InversionPlan", "inversion.engine.InversionPlan",
         "models.adapter.PipelineAdapter.first_call", "prompt_lists.Layout", "prompts.prompt_lists.Layout",
     ),
+    "the report no longer lists the training data": ("exhibits.findings.not_measured", "exhibits.findings.repeated"),
     "a later release unpacks it to more values": (
         "calibration.Footage", "calibration.References", "guidance.GuidancePass",
         "generation.guidance.GuidancePass", "corpus.layouts.Columns",

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import glob
 import os
 import re
 from collections.abc import Iterable, Iterator, Mapping
@@ -10,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from ..._base.folder_walk import Entry, entries_of, walk_folder
+from ..._base.run_marks import matches_outside_runs
 
 CAPTION_ENDINGS = (".txt", ".caption", ".json")
 CAPTION_LIST = re.compile(r"(metadata|prompts?|captions|videos?|images?)\.(txt|csv|tsv|jsonl?)|metadata\.parquet", re.I)
@@ -36,8 +36,8 @@ def walk_source(source: Mapping[str, Any]) -> list[Entry]:
 
 
 def matching_paths(root: Path, patterns: Iterable[str]) -> list[Path]:
-    """The files and folders that a shell would find for some patterns in a folder."""
-    return [root / name for pattern in patterns for name in glob.glob(pattern, root_dir=root, recursive=True)]
+    """The files and folders that a shell would find for some patterns in a folder, without the results of runs."""
+    return [root / name for pattern in patterns for name in matches_outside_runs(pattern, root)]
 
 
 def _entries_at(path: Path) -> Iterable[Entry]:

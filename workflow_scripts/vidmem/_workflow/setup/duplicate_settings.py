@@ -81,7 +81,7 @@ def run_of_sets(given: argparse.Namespace) -> RunFolder:
     """The run of `vidmem duplicates` or `vidmem split`. Raises VidmemError if a set is not there; see also RunFolder."""
     sets = _sets_of(given).values()
     name = given.name or "-".join([*(one.name or one.path.resolve().name for one in sets), "duplicates"])
-    return RunFolder(RESULTS / name_of(name), [one.path for one in sets])
+    return RunFolder(RESULTS / name_of(name), [path for one in sets for path in one.paths])
 
 
 def write_settings(given: argparse.Namespace, run: RunFolder) -> Path:

@@ -115,7 +115,7 @@ def run_of(given: argparse.Namespace) -> RunFolder:
             "vidmem audit",
             "rename a folder, or write --generated NAME=PATH",
         )
-    inputs = [one.path for one in (given.training, given.held_out, *generated) if one]
+    inputs = [path for one in (given.training, given.held_out, *generated) if one for path in one.paths]
     return RunFolder(RESULTS / name_of(given.name or "-".join([*labels, *loaded])), inputs)
 
 

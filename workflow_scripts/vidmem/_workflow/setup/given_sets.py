@@ -49,6 +49,11 @@ class GivenSet:
         return str(self.path.joinpath(*self.only[:1])) + " and others" * (len(self.only) > 1)
 
     @property
+    def paths(self) -> list[Path]:
+        """Its folder, and the path of each of its patterns."""
+        return [self.path, *(self.path / pattern for pattern in self.only)]
+
+    @property
     def selection(self) -> dict[str, list[str]]:
         """The key `only` of the configuration; {} for a whole folder."""
         return {"only": list(self.only)} if self.only else {}

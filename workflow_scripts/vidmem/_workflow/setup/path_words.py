@@ -5,7 +5,6 @@ Standard library only.
 
 from __future__ import annotations
 
-import glob
 import os
 import re
 from collections.abc import Collection, Sequence
@@ -15,6 +14,7 @@ from pathlib import Path
 
 from ..._base.code_location import workflow_folder
 from ..._base.machine.system import relative
+from ..._base.run_marks import matches_outside_runs
 
 OPTIONS = ("--training", "--generated", "--held-out")
 SEPARATOR = "\0"
@@ -75,4 +75,4 @@ def _rule_names() -> frozenset[str]:
 def expanded(word: str) -> list[str]:
     """The path of this name, or else those that it matches as a pattern. The shells of Windows expand none."""
     is_there = os.path.lexists(word) or any(map(os.path.isfile, Path(word).parents))  # mnist.npz/x_test
-    return [word] if is_there else sorted(glob.glob(os.path.expanduser(word), recursive=True))
+    return [word] if is_there else sorted(matches_outside_runs(os.path.expanduser(word)))

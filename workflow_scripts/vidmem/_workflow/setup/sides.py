@@ -63,7 +63,9 @@ def paths_of(config: Config) -> list[str]:
     """The folders and files that a completed configuration reads as real data, as samples, or as their first frames."""
     sources = [source for about in config["corpora"].values() for source in about["sources"] if not source["repository"]]
     models = [model for model in config["models"].values() if model["kind"] == "files"]
-    return [path for keys in (*sources, *models) for key in ("path", "first_frames") if (path := keys.get(key))]
+    sets = [*sources, *models]
+    named = [os.path.join(keys["path"], pattern) for keys in sets for pattern in keys.get("only", ())]
+    return [path for keys in sets for key in ("path", "first_frames") if (path := keys.get(key))] + named
 
 
 class _Side:
