@@ -49,7 +49,7 @@ def have_equal_pixels(one: Recording, other: Recording) -> bool:
 
 
 def have_equal_levels(one: Recording, other: Recording) -> bool:
-    """Whether two images, arrays or runs of frames have equal values in all their bits and channels. Frames show only a part."""
+    """Whether two images, arrays or runs of frames are equal in all their bits and channels. Frames show only a part."""
     pairs = zip_longest(map(_levels, frames_as_stored(one)), map(_levels, frames_as_stored(other)))
     return all(own is not None and theirs is not None and np.array_equal(own, theirs) for own, theirs in pairs)
 

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Iterator
 from pathlib import Path
 
 import av
 import numpy as np
-from PIL import ImageSequence
+from PIL import Image, ImageSequence
 from PIL.ExifTags import Base
 
 from ..._base.machine.faults import suppress_file_faults
@@ -18,7 +19,7 @@ from ..._datasets.items.places import parse_part
 from ..._datasets.layouts import LAYOUTS
 from ..._datasets.recording import Recording
 from ..._video.container import has_alpha_track, main_stream, open_container
-from ..._video.files import File
+from ..._video.files import File, open_content
 from ..._video.headers import is_animated
 from ..._video.images import is_deep, open_picture
 from ..._video.reels import Reel
@@ -28,15 +29,21 @@ from ..._video.tiff_pages import stack_of
 TRANSPARENCY = "transparency"
 DEPTH = "bit depth"
 METADATA = "metadata"
+PROFILE = "colour profile"
+CHAPTERS = "chapters"
+ATTACHMENTS = "attachments"
 TELLING_TAGS = {Base.Make, Base.Model, Base.DateTime, Base.ImageDescription, Base.Artist, Base.Copyright, Base.GPSInfo}
 TELLING_TEXTS = {"parameters", "prompt", "workflow", "Description"}
-"""Tags of EXIF, and texts of a PNG, that tell where a picture comes from. Every encoder writes some others."""
+TELLING_KEYS = {"title", "comment", "description", "artist", "copyright", "location", "make", "model", "creation_time"}
+"""Tags of EXIF, texts of a PNG, and keys of a video that tell where a picture comes from. Every encoder writes some others."""
+START_OF_VIDEO = re.compile(rb"ftyp(mp4|isom|qt  )")
+"""How the video begins that a phone appends to the JPEG of a motion photo."""
 MAX_LINKS = 40
 """Links that are followed in a row, as on Linux."""
 
 
 def traits_of(video: Recording) -> frozenset[str]:
-    """Which of TRANSPARENCY, DEPTH and METADATA a recording has. Raises ClipError or OSError if its file cannot be read."""
+    """Which of the traits above, such as DEPTH, a recording has. Raises ClipError or OSError if its file cannot be read."""
     container = container_of(video)
     found = [_of_video(container)] if container else map(_of_frame, frames_as_stored(video))
     return frozenset(name for traits in found for name, is_there in traits.items() if is_there)
@@ -82,11 +89,20 @@ def _of_image(file: File) -> dict[str, bool]:
         return {
             DEPTH: is_deep(image) or image.info.get("bit_depth", 8) > 8,  # before it is decoded
             METADATA: bool(image.getexif().keys() & TELLING_TAGS or image.info.keys() & TELLING_TEXTS),
+            PROFILE: b"sRGB" not in (image.info.get("icc_profile") or b"sRGB"),
+            ATTACHMENTS: _is_motion_photo(image, file),
             TRANSPARENCY: any(
                 frame.has_transparency_data and np.asarray(frame.convert("RGBA"))[..., 3].min() < 255
                 for frame in (ImageSequence.Iterator(image) if is_animated(file) else [image])
             ),
         }
+
+
+def _is_motion_photo(image: Image.Image, file: File) -> bool:
+    if image.format not in ("JPEG", "MPO"):
+        return False
+    with open_content(file) as content:
+        return bool(START_OF_VIDEO.search(content.read()))
 
 
 def _of_video(file: File) -> dict[str, bool]:
@@ -97,7 +113,14 @@ def _of_video(file: File) -> dict[str, bool]:
         if any(component.is_alpha for component in components):  # every GIF has such a plane
             with suppress_file_faults(av.FFmpegError):
                 is_transparent = any(frame.to_ndarray(format="rgba")[..., 3].min() < 255 for frame in container.decode(stream))
-        return {DEPTH: any(component.bits > 8 for component in components), TRANSPARENCY: is_transparent}
+        words = {word for key, text in container.metadata.items() if text for word in key.lower().split(".")}
+        return {
+            DEPTH: any(component.bits > 8 for component in components),
+            TRANSPARENCY: is_transparent,
+            METADATA: bool(words & TELLING_KEYS),
+            CHAPTERS: bool(container.chapters()),
+            ATTACHMENTS: any(one.type == "attachment" for one in container.streams),
+        }
 
 
 def has_palette(video: Recording) -> bool:

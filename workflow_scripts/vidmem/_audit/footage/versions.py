@@ -55,7 +55,7 @@ COMPRESSED = "a JPEG made from"
 UNPACKED = "a larger file with the pixels of"
 POORER_SOUND = "a version with more compressed sound of"
 UNPROVEN = "perhaps a later encoding of"
-AS_GOOD = "as good as"
+AS_GOOD = "a copy of"
 LOSSES = EXCERPT, CROP, MARKED, GREY, PALETTE, FEWER_FRAMES, BLURRED, UPSCALED, COMPRESSED
 """Defects that show which of two pictures was made from the other."""
 DOUBTS = DIFFERENT, GRADED, UNCLEAR, LOSSIER, UNPROVEN, INTERPOLATED, COMPILATION, FRAMED, REVERSED, TURNED

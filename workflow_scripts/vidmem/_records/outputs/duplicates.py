@@ -179,8 +179,9 @@ SPLIT_ANSWER = Layout(
         "not_placed": "Files that could not be linked or copied, and earlier copies whose original is gone. Such copies stay.",
         "warnings": "What to check before you train, such as settings that still point at the unsplit folder.",
         "audit": "The command that audits a model with this split.",
-        "leaks": "The files whose `leak` in `split.csv` is true.",
-        "shared_scenes": "Those of them whose leak is a shared scene, with `file` and `same_scene_as`.",
+        "leaks": "The files whose `leak` in `split.csv` is true, and those of `unchecked`.",
+        "unchecked": "Earlier copies whose original is gone, if the other side has got new files since. They may leak.",
+        "shared_scenes": "The files whose leak is a shared scene, with `file` and `same_scene_as`.",
         "n_earlier": "Number of items that an earlier split has placed.",
         "removed": "Links to deleted files, and files that vidmem had added and that are needed no more, if nobody changed "
         "them.",

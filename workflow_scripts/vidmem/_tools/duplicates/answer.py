@@ -141,7 +141,7 @@ def _sentences(answer: Mapping[str, Any], dropped: Records, overruled: Records) 
             [f"{short_name(one['folder'], 50)}: {some(one['items'], 'item')}, {one['repeats']} times each" for one in repeats]
         )
     if unread := answer["not_compared"]:
-        yield f"NOT COMPARED, or only in part: {some(len(unread), 'file')}. Nothing is dropped for that."
+        yield f"NOT COMPARED, or only in part: {some(len(unread), 'file')}. A duplicate or a leak may be missed."
         yield from examples([f"{short_name(one['file'], 50)}: {on_one_line(one['reason'], 120)}" for one in unread])
     if lost := answer["pairs_not_compared"]:
         yield f"NOT COMPARED: {some(len(lost), 'similar pair')}, because {on_one_line(lost[0]['reason'])}."

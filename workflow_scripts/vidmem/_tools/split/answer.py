@@ -23,8 +23,15 @@ NEEDED = math.ceil(math.log(1 - LEVEL, 0.99))
 """Held-out items for a bound of 1 %."""
 
 
-def split_answer(table: pd.DataFrame, command: str, unusable: Sequence[Mapping[str, str]] = ()) -> dict[str, Any]:
-    """The content of split.json, given a split_table, the command that audits a model with it, and unusable_records."""
+def split_answer(
+    table: pd.DataFrame, command: str, unusable: Sequence[Mapping[str, str]] = (), unchecked: Sequence[str] = ()
+) -> dict[str, Any]:
+    """The content of split.json, given a split_table and the command that audits a model with it.
+
+    Args:
+        unusable: the unusable_records.
+        unchecked: the paths of SplitFolder.unchecked. In doubt, they count as leaks.
+    """
     counts = {
         f"n_{side.replace('-', '_').replace(' ', '_')}": int((table["side"] == side).sum()) for side in (*SIDES, LEFT_OUT)
     }
@@ -50,7 +57,8 @@ def split_answer(table: pd.DataFrame, command: str, unusable: Sequence[Mapping[s
         "left_out": table.loc[table["side"] == LEFT_OUT, ["file", "reason"]].to_dict("records"),
         "unusable": [*unusable],
         "not_compared": table.loc[(table["side"] == TRAINING) & ~is_compared, "file"].tolist(),
-        "leaks": table.loc[table["leak"], "file"].tolist(),
+        "leaks": [*table.loc[table["leak"], "file"], *unchecked],
+        "unchecked": [*unchecked],
         "shared_scenes": table.loc[table["same_scene_as"] != "", ["file", "same_scene_as"]].to_dict("records"),
         "still_duplicates": placed.loc[placed["group"].duplicated(keep=False), "file"].tolist(),
         "audit": command,
@@ -78,10 +86,15 @@ def _example_sentences(answer: Mapping[str, Any]) -> Iterator[str]:
 
 def _leak_sentences(answer: Mapping[str, Any]) -> Iterator[str]:
     scenes = {one["file"]: one["same_scene_as"] for one in answer["shared_scenes"]}
-    if leaks := [file for file in answer["leaks"] if file not in scenes]:
+    if leaks := [file for file in answer["leaks"] if file not in scenes and file not in answer["unchecked"]]:
         count = some(len(leaks), "file")
         yield f"LEAKS: {count} with footage or a source of the other side or set. Split into a new folder."
         yield from examples([short_name(file, 80) for file in leaks])
+    if unchecked := answer["unchecked"]:
+        count = some(len(unchecked), "earlier file")
+        yield f"POSSIBLE LEAKS: {count} without a source, so the new files of the other side were not compared with them."
+        yield from examples([short_name(file, 80) for file in unchecked])
+        yield "Delete them from the split, put them back into the source, or split into a new folder."
     if scenes:
         why = "Earlier files keep their sides" if answer["n_earlier"] else "The scene is too large for the fraction"
         yield f"LEAKS: {some(len(scenes), 'held-out item')} with a scene that is in training, too. {why}."

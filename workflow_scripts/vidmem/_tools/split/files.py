@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import posixpath
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
@@ -19,6 +20,7 @@ from ..._datasets.items.item import Item, readable
 from ..._datasets.items.segments import SEGMENTS
 from ..._listing.corpus import first_of
 from ..._listing.examples.assembly import Examples, examples_of
+from ..._listing.examples.set_files import is_footage
 from ..._listing.folders.episode_lists import remove_episode_lists, save_episode_lists
 from ..._listing.source_names import AUTO, SCENES, File, named_sources, setting_of
 from ..._records.outputs.duplicates import FILE_SIDES
@@ -70,7 +72,7 @@ def save_split(root: Path, config: Mapping[str, Any], corpus: Corpus) -> pd.Data
     records = unusable_records(items, unusable, source["path"])
     keys = _record_keys(items, corpus)
     training = [item_of[name] for name in items["id"]]
-    earlier = sides_of_whole_files(training, folder.sides)
+    earlier = sides_of_whole_files(training, folder.sides) | _sides_of_converted(items, folder.sides)
     earlier |= _earlier_sides(items, keys, folder.sides)
     table = with_repeats(_chosen(config, tables._replace(items=items), examples, earlier, unusable), repeats)
 
@@ -79,6 +81,7 @@ def save_split(root: Path, config: Mapping[str, Any], corpus: Corpus) -> pd.Data
         folder.sides |= {key: side for item in of_side for key in keys.get(item.clip_id, ())}
     sides = Sides(examples, placed, dict(zip(table["id"], table["reason"])))
     sides.fill(folder, config["split"].get("copy"))
+    folder.note_new_items({side for side, of_side in placed.items() if any(item.clip_id not in earlier for item in of_side)})
     episodes = save_episode_lists(folder.out, Path(source["path"]), placed, sides.has_whole_set)
     if not episodes:
         folder.removed += remove_episode_lists(folder.out, SIDES)
@@ -89,7 +92,7 @@ def save_split(root: Path, config: Mapping[str, Any], corpus: Corpus) -> pd.Data
     holds_out = any(item.episode not in trained for item in placed[HELD_OUT])
     has_videos = items["seconds"].notna().any()
     command = audit_command(config, episodes.paths if episodes else paths, has_videos, holds_out)
-    answer = split_answer(table, command, records) | _changes(examples, sides, folder)
+    answer = split_answer(table, command, records, [*map(readable, folder.unchecked)]) | _changes(examples, sides, folder)
     *lines, last_line = answer["summary"]
     lines += change_lines(answer)
     if answer["n_links"]:
@@ -172,6 +175,15 @@ def _earlier_sides(items: pd.DataFrame, keys: Mapping[str, list[str]], recorded:
     return earlier
 
 
+def _sides_of_converted(items: pd.DataFrame, recorded: Mapping[str, str]) -> dict[str, str]:
+    """Id -> side, for the new files that have the name of a vanished one with another ending, as a.mkv after a.mp4."""
+    named = {key.removeprefix("name "): side for key, side in recorded.items() if key.startswith("name ")}
+    vanished = filter(is_footage, named.keys() - {*items["file"]})
+    of_stems = {posixpath.splitext(file)[0]: named[file] for file in sorted(vanished)}
+    stems = {name: posixpath.splitext(file)[0] for name, file in zip(items["id"], items["file"]) if file not in named}
+    return {name: of_stems[stem] for name, stem in stems.items() if stem in of_stems}
+
+
 def sides_of_whole_files(items: list[Item], recorded: Mapping[str, str]) -> dict[str, str]:
     """Id -> side, for the segments and episodes of the files that an earlier split has placed whole."""
     sides = {}
@@ -186,7 +198,7 @@ def sides_of_whole_files(items: list[Item], recorded: Mapping[str, str]) -> dict
 
 def _changes(examples: Examples, sides: Sides, folder: SplitFolder) -> dict[str, Any]:
     """What split.json says of the filled folder."""
-    gone = [f"{name}: its source is gone, so it was not compared and may leak" for name in folder.orphans]
+    gone = [f"{name}: its source is gone, so it stays and is no longer compared" for name in folder.orphans]
     lines = {
         "not_placed": [*sides.failed, *gone],
         "warnings": list(sides.warnings()),

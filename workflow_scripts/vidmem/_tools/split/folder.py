@@ -6,7 +6,7 @@ import hashlib
 import json
 import os
 import posixpath
-from collections.abc import Callable, Collection, Container, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Container, Iterator, Mapping, Sequence, Set
 from contextlib import contextmanager, suppress
 from functools import cache
 from pathlib import Path
@@ -16,6 +16,7 @@ from ..._base.file_faults import file_fault
 from ..._base.hashes import hash_file
 from ..._base.machine.system import relative
 from ..._base.store import save_text, write_atomic
+from ..._listing.examples.set_files import is_footage
 from ...errors import VidmemError
 from .copying import make_copy, make_link
 
@@ -35,6 +36,7 @@ class SplitFolder:
         unlinked: the links that became copies.
         edited: the files that differ from what we would write, or that we would remove, because somebody changed them.
         orphans: the copies whose source is gone. Each may be the last, so they stay.
+        unchecked: the images and videos among them that were never compared with some item of the other side.
 
     Raises:
         VidmemError: it is any other folder, or lies inside one of the sets; or an earlier split had another set, and
@@ -66,6 +68,7 @@ class SplitFolder:
         self.sides: dict[str, str] = record.get("sides", {})
         self._written: dict[str, str] = record.get("written", {})
         self.recipes: dict[str, str] = record.get("recipes", {})
+        self.unchecked: list[str] = record.get("unchecked", [])
         self.removed: list[str] = []
         self.linked: list[str] = []
         self.unlinked: list[str] = []
@@ -181,6 +184,12 @@ class SplitFolder:
                 else:
                     self.edited.append(name)
 
+    def note_new_items(self, sides: Set[str]) -> None:
+        """Record which orphans may leak, given the sides that have just got new items. No search has seen an orphan."""
+        footage = filter(is_footage, self.orphans)
+        self.unchecked = [name for name in footage if name in self.unchecked or sides - {name.partition("/")[0]}]
+        self._save()
+
     def _keeps_link(self, name: str, file: Path, copy: bool | None) -> bool:
         return not copy and os.path.realpath(self.out / name) == os.path.realpath(file)
 
@@ -221,7 +230,7 @@ class SplitFolder:
 
     def _save(self) -> None:
         record = {"source": self._source, "against": self._against, "sides": self.sides}
-        record |= {"written": self._written, "recipes": self.recipes}
+        record |= {"written": self._written, "recipes": self.recipes, "unchecked": self.unchecked}
         save_text(self.out / RECORD, json.dumps(record, indent=2, sort_keys=True) + "\n")  # ASCII holds any name of a file
 
 

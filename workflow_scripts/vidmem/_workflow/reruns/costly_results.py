@@ -55,7 +55,7 @@ def check_costly_results(run: Run) -> None:
         return
     causes = {f"{_subject(job)}, because {_cause(run, job, due)}" for job in replacing}
     order = as_typed(["--forcerun", *sorted({*forced, *names_of(run.plan, replacing)})])
-    hint = f"to keep them and start another run, {run.folder.other_name}; to compute them again, add {order}"
+    hint = f"to keep them, {run.folder.other_name} and state all your options; to compute them again, add {order}"
     got = f"a plan that replaces {'; '.join(sorted(causes))}"
     error = VidmemError("that stored samples and inversions stay", got, run.audit.root, hint)
     raise refusal("This run would replace costly results. No result has been changed.", error)

@@ -8,6 +8,8 @@ Special cases:
       folders that contains it, after links are resolved. The run adds it to `exclude` of the other side, and says so. If a
       side has no file left, the run stops.
     * An identical file at another path is compared as usual, and is reported as a copy.
+    * `vidmem duplicates` and `vidmem split` leave out only a set that lies inside the other. A file that both sets reach
+      through a link is a leak.
     * Sides may share a file of arrays if the arrays' names tell them apart. Training and held-out data may have segments or
       episodes of one file, if each has its own list.
     * Files that a list names are never excluded. If a list of samples names all files of a subfolder of the training data,
@@ -71,8 +73,9 @@ def paths_of(config: Config) -> list[str]:
 class _Side:
     """The files of a source, or of a model whose samples were generated elsewhere."""
 
-    def __init__(self, keys: Config) -> None:
+    def __init__(self, keys: Config, seeks_leaks: bool) -> None:
         self.keys, self.path = keys, Path(keys["path"])
+        self.seeks_leaks = seeks_leaks
         self.rank = 2 if keys["kind"] == "files" else int(keys["split"] == "heldout")
         self.is_list = keys["kind"] == "list" or (keys["kind"] == "files" and not is_folder(keys))
         self.root = Path(os.path.realpath(self.path))
@@ -127,7 +130,16 @@ class _Side:
         theirs = set(other.files.values())
         if 2 not in (self.rank, other.rank) and not theirs.isdisjoint(self.files.values()):
             theirs -= {file for file, lists in self.cut.items() if file in other.cut and lists.isdisjoint(other.cut[file])}
-        return {name for name, file in self.files.items() if file in theirs}
+        shared = {name for name, file in self.files.items() if file in theirs}
+        if self.seeks_leaks and shared:
+            their_entries = {entry for name in other.files for entry in other.entries_of(name)}
+            return {name for name in shared if not their_entries.isdisjoint(self.entries_of(name))}
+        return shared
+
+    def entries_of(self, name: str) -> set[Path]:
+        """The paths at which this side lists one of its `files`. No link inside its folder is followed."""
+        roots = {self.root, Path(os.path.abspath(self.path))}
+        return {root / name for root in roots} if self.path.is_dir() else roots
 
     @cached_property
     def claims(self) -> Claims:
@@ -177,7 +189,8 @@ def settle(config: Config) -> tuple[Added, list[str]]:
         VidmemError: a side has no file of its own.
     """
     added, notices = Added(), []
-    sides = {name: (corpus, _Side(keys)) for name, corpus, keys in _entries(config) if os.path.exists(keys["path"])}
+    present = (entry for entry in _entries(config) if os.path.exists(entry[2]["path"]))
+    sides = {name: (corpus, _Side(keys, seeks_leaks=config.get("duplicates") == corpus)) for name, corpus, keys in present}
     for name, (corpus, side) in sides.items():
         losses = {other: side.lost_to(other) for own, other in sides.values() if own == corpus}
         lost = set[str]().union(*losses.values())
@@ -192,7 +205,8 @@ def settle(config: Config) -> tuple[Added, list[str]]:
             added[name] = {"exclude": [*side.keys.get("exclude", ()), *(f"/{glob.escape(one)}" for one in names)]}
             where = repr(names[0]) + f" and {len(names) - 1:,} more" * (len(names) > 1)
             count = sum(map(side.is_footage, lost))
-            notices.append(f"Left out of the {SIDES[side.rank]} ({side.path}): {where}. {count:,} files there are {keeper}.")
+            files_are = f"{count:,} files there are" if count > 1 else "That file is"
+            notices.append(f"Left out of the {SIDES[side.rank]} ({side.path}): {where}. {files_are} {keeper}.")
         if arrays := sorted({array for other in losses for array in side.divided_with(other)[1]}):
             earlier = (side.keys | added.get(name, {})).get("exclude", ())
             added[name] = {"exclude": [*earlier, *(f"/{glob.escape(one)}" for one in arrays)]}
