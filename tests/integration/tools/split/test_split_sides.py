@@ -236,3 +236,14 @@ def test_what_a_kept_file_needs_is_not_deletable(tmp_path):
     found = verdicts(examples, dict.fromkeys(dropped, "a duplicate"))
     assert found.keys() == {path.name for path in source.iterdir()}
     assert [name for name, verdict in found.items() if not verdict.keep] == ["1.tar", "a.png"]
+
+
+def test_a_leak_to_which_the_other_set_links_is_neither_kept_nor_deleted(tmp_path):
+    examples = examples_in(write_set(tmp_path / "train", ["a.png", "b.png", "c.png"]))
+    (tmp_path / "test.png").symlink_to("train/a.png")
+    found = verdicts(examples, dict.fromkeys(examples.items_of(["a.png", "b.png"]), "a leak"), [str(tmp_path / "test.png")])
+    assert {name: (one.keep, one.is_of_other_set) for name, one in found.items()} == {
+        "a.png": (False, True),
+        "b.png": (False, False),
+        "c.png": (True, False),
+    }

@@ -94,7 +94,7 @@ ALL_FILES = Layout(
     "A row for each file of the first set.",
     {
         "file": "Its path, relative to the folder of the set.",
-        "keep": "Whether it is in `keep-all.txt`. If not, it is in `delete.txt`.",
+        "keep": "Whether it is in `keep-all.txt`. If not, it is in `delete.txt`, unless the other set links to it.",
         "example": "The example that it belongs to, if any.",
         "reason": "Why it can be deleted, or why it must stay. It is empty if the file simply belongs to a kept item.",
     },

@@ -6,6 +6,7 @@ Special cases:
       from them.
     * A file of several arrays stays, because it may hold labels or test data.
     * The target of a kept link stays. So do excluded files, raw photographs, previews, weights and the files of LeRobot.
+    * A leak to which the other set links is neither kept nor deleted. Deleting it would break that set.
 """
 
 from __future__ import annotations
@@ -28,10 +29,11 @@ OF_CACHES = re.compile(r"cache|latent|\dx\d|_te\.", re.I)
 
 
 class Verdict(NamedTuple):
-    """Whether a file must stay, and why."""
+    """Whether the cleaned set needs a file, and why. One that it does not need may still be part of the other set."""
 
     keep: bool
     reason: str
+    is_of_other_set: bool = False
 
 
 def verdicts(examples: Examples, dropped: Mapping[str, str], other_files: Iterable[str] = ()) -> dict[str, Verdict]:
@@ -48,10 +50,13 @@ def verdicts(examples: Examples, dropped: Mapping[str, str], other_files: Iterab
         is_damaged = archive in files.footage
         found[archive] = Verdict(needed > 0 or is_damaged, f"{needed:,} of its {len(members):,} members are kept")
     kept = [os.path.join(files.root, name) for name, verdict in found.items() if verdict.keep]
-    targets = {target for path in (*kept, *other_files) for target in _chain(path)} if dropped else set()
-    for name, verdict in found.items():
-        if not verdict.keep and _chain(os.path.join(files.root, name))[0] in targets:
+    own, others = ({target for path in paths for target in _chain(path)} if dropped else set() for paths in (kept, other_files))
+    for name in [name for name, verdict in found.items() if not verdict.keep]:
+        place = _chain(os.path.join(files.root, name))[0]
+        if place in own:
             found[name] = Verdict(True, "a kept link leads to it")
+        elif place in others:
+            found[name] = Verdict(False, "it is also a file of the other set, so it is not deleted", is_of_other_set=True)
     return dict(sorted(found.items()))
 
 

@@ -42,19 +42,21 @@ def save_kept_files(
     dropped = dict(zip(own.loc[~own["keep"], "id"], own.loc[~own["keep"], "reason"]))
     rows = []
     shortened = []
+    of_other_set: set[str] = set()
     shutil.rmtree(root / KEPT_LISTS, ignore_errors=True)
     for examples in sets:
         names = {item.source for item in examples.files.listed}
         others = {item.place.file for _, item in listed.values() if item.source not in names}
         found = verdicts(examples, dropped, others)
-        rows += [(name, keep, examples.example_of(name), reason) for name, (keep, reason) in found.items()]
+        rows += [(name, keep, examples.example_of(name), reason) for name, (keep, reason, _) in found.items()]
+        of_other_set.update(name for name, verdict in found.items() if verdict.is_of_other_set)
         shortened += _save_lists(root / KEPT_LISTS / (min(names) if len(sets) > 1 else ""), examples, dropped)
     for clip_id in kept:
         if not any(clip_id in examples.parts for examples in sets):  # of a published layout, nothing is called deletable
             source, item = listed[clip_id]
             rows.append((relative(item.place.file, _folder(source)), True, "", ""))
     needed = dict.fromkeys(name for name, keep, *_ in rows if keep)
-    deletable = [name for name, *_ in rows if name not in needed]
+    deletable = [name for name, *_ in rows if name not in needed and name not in of_other_set]
     _save_lines(root / "keep.txt", (line for lines in kept.values() for line in lines))
     _save_lines(root / "keep-all.txt", needed)
     _save_lines(root / "delete.txt", deletable)
