@@ -147,7 +147,7 @@ motion:
   filter: {static_area: null, static_magnitude: 0.0005, affine: null, entropy: 1.0, per_frame: true}
 detection: {negatives: {file: ../data/laion/unmemorized_laion_prompts.csv, count: 500}}
 # An exact scan of about 200 million keyframes: docs/reference/costs.md.
-# The index clusters a small corpus, and serves method: index. If it changes, a stored run makes its prompts and samples again.
+# The index clusters a small corpus, and serves method: index. If it changes, a stored run needs new prompts and samples.
 search: {method: exact, index: "IVF16384,PQ128x4", parameters: nprobe=4096, train: 1000000, gpu: true}
 controls: {clips: 500, twins: 500, camera: 500}
 curation:

@@ -111,7 +111,7 @@ content: {threshold: calibrated}
 motion: {metric: cofs, threshold: calibrated}
 calibration: {otherwise: 0.5}
 detection: {negatives: {file: default/negative_prompts.yaml, count: 240}, extra_pass: true, baselines: [alignment]}
-# The index clusters a small corpus, and serves method: index. If it changes, a stored run makes its prompts and samples again.
+# The index clusters a small corpus, and serves method: index. If it changes, a stored run needs new prompts and samples.
 search: {method: exact, index: "IVF4096,PQ128x4", parameters: nprobe=2048, train: 500000, gpu: true}
 controls: {clips: 200, twins: 200, camera: 200}
 interval: {level: 0.95, method: wilson, draws: 1000}

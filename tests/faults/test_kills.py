@@ -11,6 +11,9 @@ from workflow_helpers import SMOKE, STAGES, exhibits, kill_when, running, starte
 pytestmark = pytest.mark.slow
 
 KILLS = 20
+FOLLOWING_SAMPLES = dict.fromkeys(("fetch", "corpus", "prompts"), ("generate_clips", "mitigate_clips"))
+FOLLOWING_SAMPLES |= dict.fromkeys(("detect", "generate"), ("mitigate_clips",))
+"""Stage -> the rules that a forced job of it makes run again, and that replace their samples only on order."""
 
 
 def timed_rules(smoke) -> dict[str, str]:
@@ -29,6 +32,7 @@ def test_killed_at_twenty_moments_in_every_stage(smoke, project, run):
         # Stages that were not hit yet come first: a job of theirs is made to run again, and killed. Then whatever comes next.
         stage, nth = left[0] if left else "", moments.randint(1, 3)
         again = ("--forcerun", rules[stage]) if stage else ()
+        again += FOLLOWING_SAMPLES.get(stage, ())
         if not stage and (folder / "results/smoke/verdict.json").exists():  # a fast machine would soon have no job left
             again = ("--forcerun", "write_thresholds")
         delay = moments.uniform(0, 0.3 / 10 ** tries[stage] if stage else 1.2)  # sooner, if its job was over the last time

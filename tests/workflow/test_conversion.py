@@ -16,6 +16,7 @@ from vidmem._workflow.estimate.dry_run import parse_job_stats
 from workflow_helpers import smoke_config
 
 pytestmark = pytest.mark.slow
+AGAIN = "--forcerun", "results/smoke/data/generated-lavie/0.frames.npy"
 KINDS = {
     "lavie": ("LaViePipeline", LAVIE_NETWORK, lavie_names(**TINY_LAVIE)),
     "ramvid": ("RaMViDPipeline", RAMVID_NETWORK, ramvid_names(**TINY_RAMVID)),
@@ -79,7 +80,8 @@ def test_another_base_is_converted_hashed_and_generated_from_again(converted, ru
     part = "vae/diffusion_pytorch_model.safetensors"
     weights = load_file(folder / "base" / part)
     save_file({name: 2 * values for name, values in weights.items()}, folder / "base" / part, {"format": "pt"})
-    jobs = parse_job_stats(run(folder, *arguments).text)
+    assert "the files of the model have changed" in run(folder, *arguments, check=False).text
+    jobs = parse_job_stats(run(folder, *arguments, *AGAIN).text)
     # One of two models is based on it.
     assert {rule: jobs[rule] for rule in ("convert_model", "fetch_model", "generate_clips")} == {
         "convert_model": 1, "fetch_model": 1, "generate_clips": 1,
@@ -100,10 +102,11 @@ def test_a_checkpoint_that_is_gone_is_not_asked_for(converted, run):
     clips = folder / "results/smoke/data/generated-ramvid/0.frames.npy"
     before = clips.read_bytes()
     make_earlier(folder / ramvid)
-    assert "convert_model" not in parse_job_stats(run(folder, *arguments).text)
+    assert "convert_model" not in parse_job_stats(run(folder, *arguments, "--forcerun", str(clips.relative_to(folder))).text)
     assert clips.read_bytes() == before
     make_earlier(folder / lavie)
-    ended = run(folder, *arguments)
+    assert "replaces the samples of lavie" in run(folder, *arguments, check=False).text
+    ended = run(folder, *arguments, *AGAIN)
     assert f"{lavie} was converted by an earlier version" in ended.text
     jobs = parse_job_stats(ended.text)
     assert [jobs[rule] for rule in ("convert_model", "fetch_model", "generate_clips")] == [1, 1, 1]

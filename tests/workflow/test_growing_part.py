@@ -65,7 +65,7 @@ def test_a_part_gives_the_tables_and_grows_without_decoding_a_video_again(projec
     config["shards"] = 2
     further = obtain_videos()
     assert len(further)
-    check_answer(root, start(), n_first + len(further))
+    check_answer(root, start("--forcerun", "generate_clips"), n_first + len(further))  # the prompts change
     assert extracted(root, "read_videos/webvid") == (len(first), len(further))
     paired = with_flow()
     assert extracted(root, "flow_videos/corpus-webvid") == (len(paired & paired_before), len(paired - paired_before))

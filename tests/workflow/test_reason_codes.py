@@ -102,7 +102,12 @@ def test_derived_codes_of_duplicates_are_those_that_decide_today(runs):
     pairs = with_pair_codes(pd.DataFrame(search["pairs"]))
     assert items.loc[is_mainly(items, Code.LEAK), "file"].tolist() == ["rocket.png"]
     assert is_mainly(items, Code.NOT_COMPARED).sum() == len(search["answer"]["not_compared"])
-    assert sorted(filter(None, pairs["reason_code"])) == [Code.BOTH_STAY, Code.CONFIRMED, Code.OVERRULED]
+    assert {file: code for file, code in zip(pairs["file"], pairs["reason_code"]) if code} == {
+        "cup-again.png": Code.BOTH_STAY,
+        "faint.npy#0": Code.BOTH_STAY,  # a crop of cat.png with more bits
+        "cat-small.jpg": Code.CONFIRMED,
+        "pilot-twin.png": Code.OVERRULED,
+    }
 
 
 def unpack_tables(kind, release, folder):

@@ -125,7 +125,7 @@ def test_a_stored_audit_of_windows_stays_one_says_so_and_can_be_gated_against(vi
     stored = yaml.safe_load((vidmem.folder / "results/made/audit.yaml").read_text()) | {"run": "old"}
     (vidmem.folder / "results/old").mkdir()
     kept = {key: value for key, value in stored.items() if key not in ("coverage", "report")}
-    (vidmem.folder / "results/old/audit.yaml").write_text(yaml.safe_dump(kept))
+    (vidmem.folder / "results/old/audit.yaml").write_text(yaml.safe_dump(kept, sort_keys=False))
     words = ["audit", *FOLDERS, "--held-out", "held", "--name", "old", "--until", "write_verdict", *QUICK]
     vidmem(*words)
     assert yaml.safe_load((vidmem.folder / "results/old/audit.yaml").read_text()) == kept

@@ -77,10 +77,10 @@ def test_weights_with_a_new_date_repeat_work_only_on_demand(finished, weights, r
 def test_another_setting_is_no_repetition(finished, run):
     """Nor is the job that follows, if it runs only at the next start."""
     call = ("--cores", "2", *changed(finished, "seed", 7))
-    for name in ("0.clips.parquet", "0.descriptors.npy"):
+    for name, order in (("0.clips.parquet", ["--force"]), ("0.descriptors.npy", [])):
         target = f"results/smoke/data/generated-tiny-unconditional/{name}"
         before = os.path.getmtime(finished / target)
-        assert UNCHECKED not in run(finished, *call, "--", target, **OFF).text
+        assert UNCHECKED not in run(finished, *call, *order, "--", target, **OFF).text
         assert os.path.getmtime(finished / target) > before
 
 

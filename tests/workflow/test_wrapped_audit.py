@@ -64,9 +64,12 @@ def succeeded(folder, *words):
 
 def test_an_audit_follows_the_weights_that_the_function_loads(folder):
     words = ["audit", "--training", "mine", "--model", "my_model.py:load", "--samples", "4", "--steps", "4", "--name", "one"]
-    for name, file in (("3", "digit d.png"), ("7", "digit h.png")):
+    words += ["--cores", "2", "--config", f"descriptors={DESCRIPTORS}"]
+    for name, file, order in (("3", "digit d.png", ()), ("7", "digit h.png", ("--forcerun", "generate_clips"))):
         train_on(name, folder)
-        succeeded(folder, *words, "--cores", "2", "--config", f"descriptors={DESCRIPTORS}")
+        if order:
+            assert "the files of the model have changed" in command(folder, *words).stderr
+        succeeded(folder, *words, *order)
         copies = pd.read_csv(folder / "results/one/tables/matches.csv").query("verified and kind == 'content'")
         assert copies["training_file"].tolist() == [file] * 4
 

@@ -16,8 +16,8 @@ Special cases:
       computed while it is read, which delays the answer on content.
     * A folder or `false` in the configuration or in a call overrides `VIDMEM_CACHE`. A folder that you name must be writable,
       or the run stops before its first job.
-    * A disk quota shows only when a write fails. The cache then stops saving, and deletes its largest kinds of entries, such as
-      frames, to make room for results. The run warns once.
+    * A disk quota shows only when a write fails. The cache then stops saving, and deletes its largest kinds of entries to make
+      room for results. The run warns once.
     * If a file of the cache stays locked or cannot be written, the job goes on without it, and the run says so when it ends.
 """
 

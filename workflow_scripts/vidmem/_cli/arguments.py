@@ -182,7 +182,8 @@ def _add_named_options(own: Parser, name: str) -> None:
             "until `--labels none`",
         )
     if name in BEFORE_TRAINING:
-        own.add_argument("--fail-on-leaks", action="store_true", help=f"exit with {COPIES_FOUND} if two sets share footage")
+        leak = "two sets share footage" + ", or the sides share a scene or a source" * (name == "split")
+        own.add_argument("--fail-on-leaks", action="store_true", help=f"exit with {COPIES_FOUND} if {leak}")
         add_duplicate_options(own, name == "split")
     elif name != "init":
         for kind in ("content", "motion"):

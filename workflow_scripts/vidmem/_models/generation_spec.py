@@ -2,7 +2,7 @@
 
 Special cases:
     * A change of `components`, `dtypes`, `quantization`, `first_frame`, `given_frames`, `drop_frames`, `arguments`, `vae` or
-      `compile` regenerates the samples. A change of `batch` or `offload` regenerates nothing.
+      `compile` needs new samples. A change of `batch` or `offload` keeps the stored ones.
     * A sample's batch changes only its rounding: by at most one grey level of 255 in float32. In bfloat16, the tests allow a
       mean of 5 levels after two steps. Stochastic schedulers draw their noise from the sample's seed, too.
     * Latte and Stable Video Diffusion get one sample a call whatever `batch` is, because a batch would change their samples. So

@@ -9,7 +9,7 @@ Special cases:
       mtime`.
     * If a file gets a new status, its shard's descriptors, the searches and the inversions are computed again. Prompts and
       samples are kept, except the samples of a model with `first_frame`, or with a `prompts.rank` of `curated` or
-      `duplicates`.
+      `duplicates`. The run asks for `--forcerun` before it replaces samples or inversions.
 """
 
 from __future__ import annotations

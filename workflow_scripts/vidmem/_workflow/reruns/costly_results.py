@@ -100,8 +100,11 @@ def _subject(job: Job) -> str:
 def _cause(run: Run, job: Job, due: set[Job]) -> str:
     if has_other_parameters(run, job):
         return ", ".join(_changes(run, job)) or "their settings, or the version of vidmem's method, have changed"
-    earlier = (own_name(producer.rule_name) for producer in run.plan.producers(job) if producer in due)
-    return " and ".join(sorted({_CAUSES[name] for name in earlier if name in _CAUSES})) or "a setting or an input has changed"
+    earlier = {producer.rule_name for producer in run.plan.producers(job) if producer in due}
+    if ordered := sorted(earlier.intersection(run.invocation.forced)):
+        return f"they follow from {ordered[0]}, which you have forced"
+    causes = {_CAUSES[name] for name in map(own_name, earlier) if name in _CAUSES}
+    return " and ".join(sorted(causes)) or "a setting or an input has changed"
 
 
 def _changes(run: Run, job: Job) -> Iterator[str]:

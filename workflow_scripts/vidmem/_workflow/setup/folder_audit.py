@@ -43,7 +43,7 @@ FEW_BYTES = 10**10
 FEW_FILES = 200
 """Training clips up to which one job of each kind reads and describes them all: more would cost more than they save."""
 PAIRS = 40
-"""Pairs of which the page has previews. Each takes a tenth of a second, or a second if its frames are not in the cache."""
+"""Pairs of which the page has previews. Each takes a tenth of a second, or a second if the run has not kept its frames."""
 
 _MISSING = ("nan", "null", "none", "na")
 """Names that a table would read as a missing value."""
