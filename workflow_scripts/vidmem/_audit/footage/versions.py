@@ -5,7 +5,7 @@ Special cases:
       size both stay, and so do a mirror image, and a sharpened, softened or grainy version. But a JPEG is dropped for the image
       that it was encoded from.
     * A file does not stand for one with 3.5 times its bits for each pixel, or for a lossless image, unless that is less sharp.
-    * Of two files with equal pixels, the lossy one is the source, and is kept. So is the one with more bits of sound.
+    * If two files have equal pixels, the lossy one is the source, and is kept. So is the one with more bits of sound.
     * A mark that only one file has is a watermark if it lies outside the middle of the frame, and either does not move or is in
       the file of lower quality.
     * A file was cut out of a larger one if the footage continues there without a seam, cut, dissolve or loop. The larger one

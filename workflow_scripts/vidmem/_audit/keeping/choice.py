@@ -4,7 +4,7 @@ Special cases:
     * A file cannot replace its duplicate if it shows less, has less real detail, or has fewer distinct frames. The number
       of pixels alone proves nothing.
     * Neither can it if it lacks colour, sound, subtitles, transparency, bit depth, metadata, a colour profile, chapters or
-      attachments, or lacks the other's caption, mask or row in a table.
+      attachments. The same holds for the other's caption, mask or row in a table.
     * Neither can it if it shows something else in one place or in other colours, runs backwards, is turned, or is a link to
       the other.
     * Neither can it if it was made by adding material around the other, as a compilation, an end card, a loop, a banner or a
