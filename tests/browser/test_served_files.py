@@ -112,6 +112,13 @@ def test_the_preview_stands_in_for_a_file_in_which_the_browser_cannot_seek(new_t
         assert browser_name == "firefox" or says(tab, words)  # Firefox seeks in what it has loaded
 
 
+def test_a_seek_that_fails_near_the_first_frame_is_noticed(new_tab, files):
+    page = page_of_files(files[1], files[1], [0, 0, 0.25, 1])
+    page.write_text(page.read_text(encoding="utf-8").replace("connect-src 'self'", "connect-src 'none'"), encoding="utf-8")
+    with served(page) as address:
+        shows_frames(new_tab(address), (0.125, 0, 0.125), (105, 104, 105))
+
+
 @pytest.mark.parametrize(("handler", "numbers"), [(Plain, range(96)), (WithRanges, range(96)), (None, range(200))])
 def test_the_preview_stands_in_for_a_file_that_was_overwritten_after_the_page_was_made(new_tab, files, handler, numbers):
     page = page_of_files(*files, SPAN)

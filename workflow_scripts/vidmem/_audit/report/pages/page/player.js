@@ -3,6 +3,7 @@
 const clamp = (value, low, high) => Math.max(low, Math.min(high, value));
 
 const MAX_DRIFT_S = 0.3;  // how far a video may be from the second that it should show
+const MAX_STUCK_S = 0.01;  // the same for one in which the browser cannot seek at all: less than a frame
 
 const newVideo = () => Object.assign(document.createElement("video"), {muted: true, playsInline: true, preload: "auto"});
 
@@ -231,8 +232,8 @@ class Player {
       this.sought = null;
     } else if (this.sought !== wanted) {
       video.pause();
+      this.sought = wanted;  // first, because a failed seek begins anew with the preview
       this.seek(wanted);
-      this.sought = wanted;
     }
   }
 
@@ -248,7 +249,8 @@ class Player {
     if (!video || target === null || video.seeking) return;
     this.target = null;
     const short = target - video.currentTime;
-    if ((video.paused ? Math.abs(short) : short) > MAX_DRIFT_S) this.giveUp(video, TROUBLES.doubt);
+    const canSeek = video.seekable.length > 0 && video.seekable.end(video.seekable.length - 1) > 0;
+    if ((video.paused ? Math.abs(short) : short) > (canSeek ? MAX_DRIFT_S : MAX_STUCK_S)) this.giveUp(video, TROUBLES.doubt);
   }
 
   // Fills a canvas with its frame, after an affine map in fractions of the canvas if there is one.
