@@ -2,9 +2,9 @@
 
 from pathlib import Path
 
+from vidmem._base.json_objects import read_object
 from vidmem._base.logs import start_logging
 from vidmem._base.store import save_json
-from vidmem._compat.conversions import read_object
 from vidmem._config.audit import Audit
 from vidmem._config.model_locations import hub_repository, parts_of
 from vidmem._models.saved_files import earlier_record

@@ -11,8 +11,8 @@ from dataclasses import asdict
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from .._base.json_objects import read_object
 from .._base.machine.installed import require
-from .._compat.conversions import read_object
 from .._invmm.call.options import Options
 from .._models.named_function import split_name
 from .._run.door import RESULTS, RunFolder

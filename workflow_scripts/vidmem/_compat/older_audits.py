@@ -10,11 +10,11 @@ from collections import defaultdict
 from collections.abc import Mapping
 from typing import Any, TypeVar, cast, get_args
 
+from .._datasets.items.part_ids import whole_id
 from .._records.answer import ExposedSource, KindVerdict
 from .._records.compared import ComparedKind, ComparedModel, ComparedVerdict
 from .._records.match import Match
 from .._records.values import ComparedSide, Kind
-from .part_ids import whole_id
 from .verdict_codes import with_codes
 
 _Part = TypeVar("_Part", bound=Mapping[str, object])

@@ -18,7 +18,6 @@ from typing import Any
 from .._base.lists.list_cells import not_negative, real_number, whole_number
 from .._base.lists.list_columns import count_columns, find_columns
 from .._base.lists.list_faults import Faults, each_made
-from .._compat.part_ids import PartIds
 from .._datasets.items.item import (
     HASHES,
     IMAGE_SUFFIXES,
@@ -27,6 +26,7 @@ from .._datasets.items.item import (
     make_item,
     stem_of,
 )
+from .._datasets.items.part_ids import PartIds
 from .._datasets.items.places import Row, resolve_path
 from .._datasets.items.segments import ALREADY_CUT, WRONG_TIMES, TimeColumns, segment_of
 from ..errors import VidmemError

@@ -11,7 +11,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from .._compat.conversions import read_object
+from .._base.json_objects import read_object
 from .network_cost import patch_pixels
 from .saved_configs import component_config, per_latent
 from .saved_index import index_file

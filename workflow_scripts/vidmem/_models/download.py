@@ -22,7 +22,7 @@ from typing import Any
 import huggingface_hub
 from huggingface_hub.errors import HfHubHTTPError
 
-from .._compat.conversions import read_object
+from .._base.json_objects import read_object
 from .._config.model_locations import check_place, hub_repository
 from ..errors import VidmemError
 from .adapter_files import check_adapter_file

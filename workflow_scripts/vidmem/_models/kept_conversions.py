@@ -7,8 +7,9 @@ from pathlib import Path
 from typing import Any
 
 from .._base.hashes import hash_file
+from .._base.json_objects import read_object
 from .._base.store import save_json, save_text
-from .._compat.conversions import RECORD, SETTINGS, present_files, read_object
+from .._compat.conversions import RECORD, SETTINGS, present_files
 from ..errors import VidmemError
 from .fingerprint import base_fingerprint, model_fingerprint
 

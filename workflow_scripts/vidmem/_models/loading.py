@@ -26,9 +26,9 @@ from typing import TYPE_CHECKING, Any
 
 import torch
 
+from .._base.json_objects import read_object
 from .._base.logs import LOGGER
 from .._base.machine.installed import install_command
-from .._compat.conversions import read_object
 from ..errors import VidmemError
 from . import adapters, single_file
 from .fine_tuning import learn_word, weights_of_part

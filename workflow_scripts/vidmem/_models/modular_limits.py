@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from .._compat.conversions import read_object
+from .._base.json_objects import read_object
 from ..errors import VidmemError
 from .modular.declarations import is_modular, source_of
 from .saved_index import MODULAR, UNNAMED_BLOCKS, index_file, listed_components

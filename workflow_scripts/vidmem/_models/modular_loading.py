@@ -26,7 +26,7 @@ import torch
 import transformers
 from diffusers.pipelines.pipeline_loading_utils import simple_get_class_obj
 
-from .._compat.conversions import read_object
+from .._base.json_objects import read_object
 from ..errors import VidmemError
 from .generation_spec import GenerationSpec
 from .modular.classic_form import in_classic_form

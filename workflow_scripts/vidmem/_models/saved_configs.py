@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
-from .._compat.conversions import read_object
+from .._base.json_objects import read_object
 
 AUTOENCODERS = ("AutoencoderKL", "VQModel", "AutoencoderKLTemporalDecoder", "AutoencoderKLCogVideoX", "AutoencoderKLFlux2")
 """Classes that halve the sides between their levels, and name the widths of the levels."""

@@ -18,9 +18,9 @@ from pathlib import Path
 from typing import Any, Self
 
 from .._base.folder_walk import first_files
+from .._base.json_objects import read_object
 from .._base.machine.file_locks import hold_locks
 from .._base.run_marks import MARK, is_run
-from .._compat.conversions import read_object
 from ..errors import VidmemError
 
 RESULTS = Path("results")

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from pathlib import Path
 
-from .._compat.conversions import read_object
+from .._base.json_objects import read_object
 
 WORKING_FOLDER = "follow"
 """Folder in results/<run> with the intermediate files of `--follow`. Those of the workflow stay as they are."""

@@ -28,11 +28,11 @@ from typing import NamedTuple
 from ..._base.lists.list_cells import real_number
 from ..._base.lists.list_columns import find_columns
 from ..._base.machine.faults import suppress_file_faults
-from ..._compat.part_ids import PartIds
 from ..._video.files import state_of
 from ...errors import VidmemError
 from .guesses import spread
 from .item import IMAGE_SUFFIXES, Item
+from .part_ids import PartIds
 
 SEGMENTS = "segments"
 ALREADY_CUT = "already_cut"

@@ -22,12 +22,12 @@ from ..._api.python_objects import is_path
 from ..._audit.extract.descriptors import PRESETS, layout_weights_of
 from ..._base.hashes import hash_file, hash_frames
 from ..._base.identity import hash_text
+from ..._base.json_objects import read_object
 from ..._base.levels import keys_of_side
 from ..._base.machine.devices import Device
 from ..._base.machine.faults import naming_machine_faults
 from ..._base.store import save_json
 from ..._base.text import some
-from ..._compat.conversions import read_object
 from ..._compat.earlier_inversions import earlier_test_note
 from ..._compat.old_caches import remove_old_frames
 from ..._compat.parameters import checkpoint_recipe

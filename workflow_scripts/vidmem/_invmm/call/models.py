@@ -22,9 +22,9 @@ import torch
 
 from ..._base.hashes import hash_file
 from ..._base.identity import hash_text
+from ..._base.json_objects import read_object
 from ..._base.machine.devices import Device
 from ..._base.store import save_json
-from ..._compat.conversions import read_object
 from ..._config.model_locations import hub_repository, parts_of
 from ..._config.schema import Config
 from ..._models.borrowing import check_pipeline

@@ -14,8 +14,8 @@ import pandas as pd
 
 from ..._api.results import records_of
 from ..._base.identity import hash_text
+from ..._base.json_objects import read_object
 from ..._base.store import save_csv, save_json, save_text
-from ..._compat.conversions import read_object
 from ..._compat.earlier_inversions import EARLIER_SETTINGS
 from ..exhibits.page import inversion_page
 from ..summary import InvertedItem, answer_lines, item_lines, summary_of

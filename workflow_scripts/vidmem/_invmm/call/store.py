@@ -8,8 +8,8 @@ from itertools import chain
 from pathlib import Path
 
 from ..._base.identity import hash_text
+from ..._base.json_objects import read_object
 from ..._base.store import save_json
-from ..._compat.conversions import read_object
 from ...errors import VidmemError
 from ..method.engine import Inverter, Target
 from ..method.stand_in import SamplerChoice, check_sampler

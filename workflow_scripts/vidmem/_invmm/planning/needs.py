@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
-from ..._compat.conversions import read_object
+from ..._base.json_objects import read_object
 from ..._config.schema import Config
 from ..._models.saved_configs import saved_scheduler
 from ..._models.saved_files import find_model

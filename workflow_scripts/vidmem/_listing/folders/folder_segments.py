@@ -15,9 +15,9 @@ from pathlib import Path
 
 from ..._base.lists.caption_text import checked_text, no_caption
 from ..._base.lists.list_columns import find_columns
-from ..._compat.part_ids import PartIds
 from ..._datasets.items.guesses import spread
 from ..._datasets.items.item import Item
+from ..._datasets.items.part_ids import PartIds
 from ..._datasets.items.places import Row
 from ..._datasets.items.segments import FIRST_ROWS, WRONG_TIMES, Span, TimeColumns, segment_of
 from ...errors import VidmemError

@@ -26,9 +26,9 @@ from typing import Any
 from ..._base.lists.caption_text import no_caption
 from ..._base.lists.list_cells import caption_text
 from ..._base.reasons import Code, Reason, reworded
-from ..._compat.part_ids import PartIds
 from ..._datasets.formats.cells import PARQUET, open_table
 from ..._datasets.items.item import Item, make_item, not_read, place_inside, readable, scene_of
+from ..._datasets.items.part_ids import PartIds
 from ..._datasets.items.places import CELL_FRAMES, Episode, part_text
 from ...errors import ClipError, VidmemError
 from .caption_lists import json_of

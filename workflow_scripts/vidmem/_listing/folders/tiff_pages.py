@@ -15,9 +15,9 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from ..._compat.part_ids import PartIds
 from ..._datasets.items.guesses import Guesses
 from ..._datasets.items.item import Item, Place, not_read, scene_of
+from ..._datasets.items.part_ids import PartIds
 from ..._datasets.items.places import PAGE, parse_part, part_text
 from ..._video.tiff_pages import TIFF_ENDINGS, Page, Stack, stack_of
 from ...errors import ClipError

@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ..._compat.conversions import read_object
+from ..._base.json_objects import read_object
 from ..._models.adapter_files import check_adapter_file
 from ..._models.denoiser_signatures import unusual_inputs
 from ..._models.experts import expert_of

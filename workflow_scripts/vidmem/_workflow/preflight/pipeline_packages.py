@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from importlib.util import find_spec
 from pathlib import Path
 
+from ..._base.json_objects import read_object
 from ..._base.machine.installed import add_package, install_command
-from ..._compat.conversions import read_object
 from ..._models.families.deprecated import DEPRECATED, removed_pipeline
 from ..._models.saved_index import index_file, listed_components
 from ..._models.signatures import call_of, is_guarded

@@ -15,7 +15,8 @@ from collections.abc import Collection, Iterable, Iterator
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from ..._compat.conversions import read_object, to_correct
+from ..._base.json_objects import read_object
+from ..._compat.conversions import to_correct
 from ..._config.audit import Audit, sscd_weights
 from ..._config.sharding import MINIATURE
 from ..followed_files import followed_files

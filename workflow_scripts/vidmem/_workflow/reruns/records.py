@@ -8,7 +8,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from ..._compat.conversions import read_object
+from ..._base.json_objects import read_object
 from ..._config.audit import Audit
 from ..._config.model_locations import parts_of
 from ..._models.saved_files import earlier_record

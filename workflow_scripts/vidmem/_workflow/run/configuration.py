@@ -10,11 +10,12 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from ..._base.json_objects import read_object, section
 from ..._base.machine.gpu_driver import visible_gpus
-from ..._compat.conversions import find_conversions, read_object
+from ..._compat.conversions import find_conversions
 from ..._compat.old_caches import remove_old_frames
 from ..._compat.paper_runs import keep_released_protocol, protocol_of
-from ..._compat.settings import section, translate
+from ..._compat.settings import translate
 from ..._config.completion import MOST_SAMPLE_SHARDS, complete_config, conversion_of, preset_notices
 from ..._config.coverage import has_only_pairs, why_not_whole
 from ..._config.first_look import is_of_folders

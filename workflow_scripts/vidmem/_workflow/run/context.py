@@ -10,9 +10,9 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from ..._base.code_digest import PLANNED, digest_script
+from ..._base.json_objects import read_object
 from ..._base.machine.allocation import keep_freed_memory
 from ..._base.machine.system import as_typed, relative
-from ..._compat.conversions import read_object
 from ..._config.audit import Audit
 from ..._config.first_look import BRIEF
 from ..._config.schema import Config

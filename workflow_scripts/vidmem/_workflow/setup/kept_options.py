@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ..._compat.settings import section
+from ..._base.json_objects import section
 from ..._config.schema import Config
 from .user_edits import Key, edits_of
 

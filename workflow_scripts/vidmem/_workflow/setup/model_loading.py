@@ -15,9 +15,9 @@ from typing import Any
 import yaml
 
 from ..._base.code_location import workflow_folder
+from ..._base.json_objects import section
 from ..._base.machine.devices import hide_unusable_or_full
 from ..._base.machine.gpu_driver import visible_gpus
-from ..._compat.settings import section
 from ..._config.executor import deploys_software, submits_jobs
 from ..._config.first_look import is_of_folders
 from ..._config.schema import Config, load_schema

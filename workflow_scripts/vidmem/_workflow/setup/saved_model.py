@@ -8,8 +8,8 @@ from collections.abc import Collection
 from pathlib import Path
 from typing import Any
 
+from ..._base.json_objects import read_object
 from ..._base.machine.system import relative
-from ..._compat.conversions import read_object
 from ..._config.model_locations import hub_repository
 from ..._models.families.records import official_call
 from ..._models.modular.declarations import is_modular

@@ -8,8 +8,8 @@ from pathlib import Path
 from typing import Any
 
 from ..._base.identity import shard_of, video_of
+from ..._base.json_objects import read_object
 from ..._base.machine.faults import suppress_file_faults
-from ..._compat.conversions import read_object
 from ..._config.schema import Config
 from ...errors import VidmemError
 

@@ -1,6 +1,6 @@
 """Clip ids of the segments and episodes of a file.
 
-Releases read such a file as one clip. Targets, labels and verdicts name it by that id, so its first part keeps the id.
+The first part has the id of the whole file, so that a target or a label that names the file finds it.
 """
 
 from __future__ import annotations
