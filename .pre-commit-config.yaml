@@ -6,5 +6,5 @@ repos:
       - {id: ruff-check, name: ruff check, entry: ruff check --fix, language: system, types_or: [python, pyi]}
       - {id: ruff-format, name: ruff format, entry: ruff format, language: system, types_or: [python, pyi]}
       - {id: snakefmt, name: snakefmt, entry: snakefmt, language: system, files: '(^Snakefile$|\.smk$)'}
-      - {id: vale, name: vale, entry: vale, language: system, files: '^(README|CONTRIBUTING|docs/.*)\.md$|^(rules|workflow_scripts)/'}
-      - {id: mypy, name: mypy, entry: mypy, language: system, pass_filenames: false, files: '^(workflow_scripts|\.ci)/'}
+      - {id: vale, name: vale, entry: vale, language: system, files: '^(README|CONTRIBUTING|docs/.*)\.md$|^(rules|workflow_scripts|docs/generate)/'}
+      - {id: mypy, name: mypy, entry: mypy, language: system, pass_filenames: false, files: '^(workflow_scripts|docs/generate|\.ci)/'}

@@ -12,7 +12,7 @@ html_theme = "furo"
 html_title = "vidmem"
 html_static_path = ["_static"]
 html_css_files = ["tables.css"]
-exclude_patterns = ["pictures"]
+exclude_patterns = ["generate", "pictures"]
 
 myst_enable_extensions = ["dollarmath"]
 myst_heading_anchors = 4  # so that links may name a heading, as on a repository page

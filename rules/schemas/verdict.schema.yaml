@@ -1,4 +1,4 @@
-# Generated from the records in `workflow_scripts/vidmem/_records` by `python -m vidmem._reference`. Do not edit it by hand.
+# Generated from the records in `workflow_scripts/vidmem/_records` by `python -m docs.generate`. Do not edit it by hand.
 $schema: https://json-schema.org/draft/2020-12/schema
 title: verdict of a vidmem audit
 type: object
@@ -349,7 +349,8 @@ $defs:
   StoredMatch:
     type: object
     additionalProperties: false
-    required: [score, view, generated, training, generated_frame, training_frame, prompt, caption, copies, preset, search, memorised]
+    required: [score, flagged, view, generated, training, memorized, generated_frame, training_frame, prompt, caption, copies,
+      preset, search, memorised]
     properties:
       generated_file: {type: string, description: 'File of the sample, as its folder or list names it. Without a file, the table
           has the clip id.'}
@@ -421,7 +422,7 @@ $defs:
       place: {type: string, description: 'For regions: `generated_box` in words.'}
       part: {type: string, description: 'For regions: `training_box` in words.'}
       inliers: {type: integer, description: 'For regions: the matched keypoints that agree on one translation, rotation and scale.'}
-      memorised: {type: boolean, description: The older name of `flagged`. It does not mean `memorized`.}
+      memorised: {type: boolean, description: The same as `flagged`. It does not mean `memorized`.}
   MemorizedRate:
     type: object
     additionalProperties: false

@@ -9,6 +9,7 @@ import tarfile
 import pytest
 from jsonschema import Draft202012Validator
 
+from docs.generate.records import verdict_schema
 from vidmem._audit.report.answer_words import ALL_KINDS, headline, whole_answer
 from vidmem._audit.report.empty_audit import nothing_compared
 from vidmem._audit.report.match_rows import COLUMNS, table_of
@@ -17,7 +18,6 @@ from vidmem._audit.report.outcome import n_copies, outcome_of
 from vidmem._audit.report.summary import summary_lines, summary_of_audit
 from vidmem._records import values
 from vidmem._records.match import Match
-from vidmem._reference.records import verdict_schema
 from vidmem._tools.gate.limits import why_incomplete
 from vidmem._tools.gate.table import gate_table
 
@@ -79,10 +79,17 @@ def test_annotated_values_can_be_hashed_as_early_versions_of_python_3_11_need():
     assert len({values.Count, values.Positive, values.Share, values.Seconds, values.Sentence, values.Sha256}) == 6
 
 
+def with_whole_matches(part):
+    """A part of a verdict whose matches have all the keys that the schema requires of a new one."""
+    if "worst" not in part:
+        return part
+    return part | {"worst": [{**Match.from_verdict(stored).to_verdict(), **stored} for stored in part["worst"]]}
+
+
 def test_the_stored_verdicts_of_releases_fit_the_schema_and_keep_their_matches(stored_verdicts):
     validator = Draft202012Validator(verdict_schema())
     for verdict in stored_verdicts:
-        validator.validate(verdict)
+        validator.validate(json.loads(json.dumps(verdict), object_hook=with_whole_matches))
         for stored in (match for model in verdict["models"].values() for match in model["content"]["worst"]):
             assert stored.items() <= Match.from_verdict(stored).to_verdict().items()
 

@@ -10,8 +10,8 @@ import pytest
 import yaml
 from snakemake.cli import get_argument_parser
 
+from docs.generate.options import options_page
 from vidmem._cli.arguments import COMMANDS, parser
-from vidmem._reference.options import options_page
 
 
 @pytest.fixture(scope="module")

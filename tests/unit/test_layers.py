@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 from syntax import nodes_of
-from vidmem._base.code_digest import imported_modules, script_modules
+from vidmem._base.code_digest import imported_modules
 
 LAYERS = (
     ("errors", "_records"),
@@ -44,7 +44,6 @@ LAYERS = (
     ("_api",),
     ("_tools/follow", "_invmm/call"),
     ("_cli", "extend", "metrics"),
-    ("_reference",),
     ("_compat/forwarding",),
     ("__init__", "__main__"),
 )
@@ -129,13 +128,6 @@ def test_the_audit_and_the_papers_import_no_tool(root):
     library = root / "workflow_scripts/vidmem"
     modules = [name for name in modules_of(library) if name.startswith(("_audit", "_video_paper", "_invmm/method"))]
     assert [name for name in imported_modules(library, modules) if name.startswith("_tools")] == []
-
-
-def test_no_rule_depends_on_the_generator_of_the_manual(root):
-    """Else a new wording of a page would change a digest, and repeat a job."""
-    scripts = root / "workflow_scripts"
-    used = {module for script in scripts.glob("*.py") for module in script_modules(scripts, script.stem)}
-    assert [module for module in used if module.startswith("_reference")] == []
 
 
 def test_the_library_imports_itself_by_relative_names(root):

@@ -11,10 +11,10 @@ import numpy as np
 import pandas as pd
 import pytest
 
+from docs.generate.outputs import LAYOUTS
 from output_layouts import check_file, check_files, files_in, undeclared
 from vidmem._records.match import CSV_COLUMNS
 from vidmem._records.outputs import findings, run_files, validation, working_tables
-from vidmem._reference.outputs import LAYOUTS
 from workflow_helpers import ROOT, SMOKE, changed, exhibits
 
 COLUMNS = {

@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 import yaml
 
+from docs.generate.configuration import EXPERT, PRESETS, SHARED, USUAL, page_of, reference_pages, schema_keys
 from vidmem._config.schema import load_schema
-from vidmem._reference.configuration import EXPERT, PRESETS, SHARED, USUAL, page_of, reference_pages, schema_keys
 from vidmem._workflow.registries import registered_names
 from workflow_helpers import ROOT
 

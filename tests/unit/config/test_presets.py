@@ -6,10 +6,10 @@ from fnmatch import fnmatchcase
 import pytest
 import yaml
 
+from docs.generate.configuration import schema_keys
 from vidmem._compat.settings import translate
 from vidmem._config.completion import complete_config, preset_notices
 from vidmem._metrics.motion_rule import MotionRule
-from vidmem._reference.configuration import schema_keys
 from vidmem.errors import VidmemError
 from workflow_helpers import config_in
 

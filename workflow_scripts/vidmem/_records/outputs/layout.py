@@ -1,6 +1,6 @@
 """The declaration of what a table, a JSON file or a folder holds.
 
-To add a column, name it in its layout at its place in the file, and run `python -m vidmem._reference`. A meaning is Markdown,
+To add a column, name it in its layout at its place in the file, and run `python -m docs.generate`. A meaning is Markdown,
 and its links start from docs/reference.
 """
 

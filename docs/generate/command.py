@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import argparse
-import gc
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from .._base.store import save_text
-from . import configuration, details, options, outputs, patches, records
+from vidmem._base.store import save_text
+
+from . import configuration, options, outputs, patches, records
 from .pages import COMMAND, REPOSITORY, is_generated
 
 GENERATORS = (
@@ -17,18 +17,13 @@ GENERATORS = (
     outputs.generated_files,
     options.generated_files,
     patches.generated_files,
-    details.generated_files,
 )
 """Each yields the path in the repository and the text of its files."""
 
 
 def generated_files() -> dict[str, str]:
     """The text that each generated file should have, by its path in the repository."""
-    gc.disable()  # searching the syntax trees of the whole library for garbage takes as long as parsing it
-    try:
-        return {path: text for generate in GENERATORS for path, text in generate()}
-    finally:
-        gc.enable()
+    return {path: text for generate in GENERATORS for path, text in generate()}
 
 
 def outdated_files(root: Path, files: Mapping[str, str]) -> list[str]:
@@ -67,6 +62,4 @@ def main(arguments: Sequence[str] | None = None) -> int:
     parser = argparse.ArgumentParser(prog=COMMAND, description=__doc__)
     parser.add_argument("--check", action="store_true", help="write nothing, and exit with 1 if a file is out of date")
     given = parser.parse_args(arguments)
-    if not (REPOSITORY / "docs/reference").is_dir():
-        parser.error(f"{REPOSITORY} is not a clone of vidmem. In a clone, run: PYTHONPATH=workflow_scripts {COMMAND}")
     return update(REPOSITORY, generated_files(), given.check)

@@ -11,10 +11,11 @@ from typing import Annotated, Any, Literal, NamedTuple, NotRequired, Union, get_
 
 import yaml
 
-from .._base.reasons import Code
-from .._records.answer import Definition
-from .._records.match import CSV_COLUMNS, FORMER_FLAGGED, JSON_KEYS, Match, StoredMatch
-from .._records.verdict import ModelFiles, Verdict
+from vidmem._base.reasons import Code
+from vidmem._records.answer import Definition
+from vidmem._records.match import CSV_COLUMNS, FORMER_FLAGGED, JSON_KEYS, Match, StoredMatch
+from vidmem._records.verdict import ModelFiles, Verdict
+
 from .pages import meanings_in, notice, page, table
 
 SCHEMA = "rules/schemas/verdict.schema.yaml"
@@ -23,8 +24,6 @@ PLAIN_TYPES = {str: "string", int: "integer", float: "number", bool: "boolean", 
 IN_WORDS = {str: "text", int: "whole number", float: "number", bool: "true or false", NoneType: "null", Any: "any value"}
 OPEN_RECORDS = (Definition, ModelFiles)
 """The parts of a verdict that may have further keys."""
-LATER_MATCH_KEYS = ("flagged", "memorized")
-"""Keys that every match of a verdict has today, and that those of the first releases lack."""
 Schema = dict[str, Any]
 
 
@@ -57,9 +56,9 @@ def _match_keys() -> list[Key]:
             stored = types[declared.name]
             if stored != float | None:  # None leaves a key out, and only NaN is stored as null
                 stored = _without_none(stored)
-            is_required = not declared.metadata["is_optional"] and key not in LATER_MATCH_KEYS
+            is_required = not declared.metadata["is_optional"]
             keys.append(Key(key, stored, meanings[declared.name], is_required))
-    return [*keys, Key(FORMER_FLAGGED, bool, "The older name of `flagged`. **It does not mean `memorized`.**", True)]
+    return [*keys, Key(FORMER_FLAGGED, bool, "The same as `flagged`. **It does not mean `memorized`.**", True)]
 
 
 def _without_none(declared: Any) -> Any:
@@ -135,7 +134,7 @@ def verdict_page() -> str:
     """The page that lists every key of verdict.json."""
     lines = [
         f"[Files](files.md#verdictjson) says which keys to read first,\nand `{SCHEMA}` has the same as a JSON Schema.",
-        "An *optional* key applies only to some audits, or is missing from the verdicts of earlier releases.\n"
+        "An *optional* key applies only to some audits.\n"
         "Names, paths, prompts and reasons may hold any text of your files, so escape them before you show them.",
     ]
     for record in _records_in(Verdict, []):

@@ -9,9 +9,10 @@ from collections.abc import Collection, Iterator
 from fnmatch import fnmatchcase
 from typing import Any, NamedTuple
 
-from .._config.schema import Config, load_schema, resolve
-from .._invmm.method.plans import PRESETS as PLANS
-from .._workflow.registries import registered_names
+from vidmem._config.schema import Config, load_schema, resolve
+from vidmem._invmm.method.plans import PRESETS as PLANS
+from vidmem._workflow.registries import registered_names
+
 from .pages import REPOSITORY, page, table
 
 USUAL, EXPERT, PRESETS = "configuration.md", "configuration-expert.md", "presets.md"

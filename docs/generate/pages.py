@@ -10,10 +10,9 @@ from itertools import pairwise
 from pathlib import Path
 from typing import is_typeddict
 
-COMMAND = "python -m vidmem._reference"
-LIBRARY = Path(__file__).resolve().parents[1]
-REPOSITORY = LIBRARY.parents[1]
-"""The root of the clone, if the library lies in one."""
+COMMAND = "python -m docs.generate"
+REPOSITORY = Path(__file__).resolve().parents[2]
+LIBRARY = REPOSITORY / "workflow_scripts/vidmem"
 OPTION = re.compile(r"(?<![\w-])--[a-z][a-z-]*")
 
 

@@ -7,13 +7,14 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from .._audit.report import checkpoints
-from .._audit.report.exhibits import catalogue, prompt_card, prompts
-from .._base.text import sentence
-from .._records.checkpoints import CheckpointRow
-from .._records.outputs import duplicates, findings, inversions, run_files, tools, validation, video_paper, working_tables
-from .._records.outputs.layout import Layout, split_names
-from .._records.outputs.shared import CORPUS, MODEL
+from vidmem._audit.report import checkpoints
+from vidmem._audit.report.exhibits import catalogue, prompt_card, prompts
+from vidmem._base.text import sentence
+from vidmem._records.checkpoints import CheckpointRow
+from vidmem._records.outputs import duplicates, findings, inversions, run_files, tools, validation, video_paper, working_tables
+from vidmem._records.outputs.layout import Layout, split_names
+from vidmem._records.outputs.shared import CORPUS, MODEL
+
 from .pages import meanings_in, page, table
 
 SOURCE = "the layouts in `workflow_scripts/vidmem/_records/outputs`"
@@ -34,7 +35,7 @@ def _checkpoints() -> Layout:
     return Layout(
         "tables/checkpoints.csv",
         "A row for each [checkpoint of a training run](methods/checkpoints.md), in order. Only audits of supplied samples have "
-        "the table. It has no rows if no file name states a step or an epoch. Results of 0.4.0 lack the last three columns.",
+        "the table. It has no rows if no file name states a step or an epoch.",
         {name: meanings[name].replace("; null", "; empty") for name in checkpoints.COLUMNS},
     )
 
@@ -109,8 +110,7 @@ COLUMNS = (
         "An audit has these tables if it is configured with [`inversions`](methods/inversion.md). If a group has fewer than "
         "ten images, Markdown and LaTeX give a count in place of its AUC.\n\n"
         "Scores under different presets of SSCD cannot be compared. So each preset has its own columns, as in "
-        "`score_sscd-288`, which are empty in the rows of other presets. The columns without a suffix exist if all inversions "
-        "share one preset.",
+        "`score_sscd-288`, which are empty in the rows of other presets.",
         (
             inversions.SCORES, inversions.IMAGES, inversions.SEPARATION, inversions.FACTORS, inversions.MEMBERSHIP,
             inversions.CHANCE, inversions.DETECTION, inversions.WEIGHT,

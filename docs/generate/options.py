@@ -11,7 +11,8 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from .._cli.arguments import COMMANDS, PASSED_ON, TASKS, parser
+from vidmem._cli.arguments import COMMANDS, PASSED_ON, TASKS, parser
+
 from .pages import code, page, prose, table
 
 MANY_COMMANDS = 6
