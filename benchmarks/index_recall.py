@@ -19,10 +19,11 @@ import pandas as pd
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "workflow_scripts"))
 
+from synthetic_corpus import KINDS, Queries, SyntheticCorpus, load_spectrum, make_queries, write_shards
+
 from vidmem._audit.search import faiss_index
 from vidmem._audit.search.exact import search_exact, stream_blocks
 from vidmem._base.store import load_array
-from vidmem._compat.forwarding.old_synthetic import KINDS, Queries, SyntheticCorpus, load_spectrum, make_queries, write_shards
 
 SHARD_ROWS = 10_000
 BLOCK_ROWS = 16_384

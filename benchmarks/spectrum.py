@@ -1,4 +1,4 @@
-"""Fit the spectrum of workflow_scripts/vidmem/_compat/forwarding/spectrum.json to the descriptors of a finished run.
+"""Fit the spectrum of benchmarks/spectrum.json to the descriptors of a finished run.
 
 python benchmarks/spectrum.py results/default/data/corpus-default DESTINATION.json --about "what they are"
 """
@@ -11,8 +11,9 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "workflow_scripts"))
 
+from synthetic_corpus import fit_spectrum, save_spectrum
+
 from vidmem._audit.extract.clip_features import load_features
-from vidmem._compat.forwarding.old_synthetic import fit_spectrum, save_spectrum
 
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)

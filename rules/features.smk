@@ -217,26 +217,3 @@ rule read_videos:
         code=RECIPES["read_videos"],
     script:
         "../workflow_scripts/read_corpus.py"
-
-
-# The flows of release c2f3d33 lack the pooled fields and the measures of the natural motion filter.
-rule measure_flow:
-    input:
-        flows="results/{run}/data/{set}/{shard}.flows.npy",
-        clips="results/{run}/data/{set}/{shard}.clips.parquet",
-        pairs="results/{run}/data/{set}/{shard}.flows.parquet",
-    output:
-        pooled="results/{run}/data/{set}/{shard}.measured.pooled.npy",
-        pairs="results/{run}/data/{set}/{shard}.measured.flows.parquet",
-    log:
-        "results/{run}/logs/measure_flow/{set}.{shard}.log",
-    priority: by_set(FOR_VERDICT)
-    conda:
-        "../envs/media.yaml"
-    resources:
-        **resources_of("measure_flow"),
-    params:
-        size=lambda wildcards: audit.frame_size(wildcards.set),
-        code=RECIPES["measure_flow"],
-    script:
-        "../workflow_scripts/measure_flow.py"

@@ -15,7 +15,7 @@ def fetch_model(path: str, revision: str | None, parts: dict, destination: Path,
 
     earlier = read_object(earlier_record(destination))
     record = record_of_files(path, revision, parts, variant, earlier)
-    if hub_repository(path) and record != earlier:  # a record of 0.6.0 has every variant, and states none
+    if hub_repository(path):
         record["variant"] = variant
     save_json(destination, record)
     earlier_record(destination).unlink(missing_ok=True)

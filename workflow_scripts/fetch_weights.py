@@ -15,7 +15,7 @@ def fetch(name: str, destination: Path, given: dict) -> None:
     def report(done: int, total: int) -> None:
         shown.show(done // MEGABYTE, f"of {total // MEGABYTE} MB in all" if total else "")
 
-    digest = fetch_weights(name, destination, given.get("path", ""), given.get("sha256", ""), report, given.get("kept", ""))
+    digest = fetch_weights(name, destination, given.get("path", ""), given.get("sha256", ""), report)
     LOGGER.info("%s: sha256 %s", name, digest)
 
 

@@ -5,6 +5,7 @@ from pathlib import Path
 from vidmem._audit.report.verdict_file import read_verdict
 from vidmem._base.logs import save_status, start_logging
 from vidmem._base.store import save_csv, save_text
+from vidmem._tools.gate.differences import method_note
 from vidmem._tools.gate.rows import gate_text
 from vidmem._tools.gate.table import gate_table
 
@@ -18,7 +19,7 @@ def gate(verdict: Path, against: str, section: dict, level: float, destination: 
     before = read_verdict(against, "against") if against else None
     table = gate_table(now, before, section, level)
     save_csv(table_file, table)
-    save_text(page, gate_text(table, now["models"]) + "\n")
+    save_text(page, gate_text(table, now["models"], method_note(now, before)) + "\n")
     return bool(len(table)) and bool(table["passes"].all())
 
 

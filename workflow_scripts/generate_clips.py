@@ -15,7 +15,6 @@ def generate_clips(inputs, params, models: dict, corpora: dict, model: str, shar
     from vidmem._base.identity import hash_text
     from vidmem._base.step_times import times_file
     from vidmem._base.store import load_table
-    from vidmem._compat.wrong_models import mark_of
     from vidmem._datasets.clip_frames import Frames
     from vidmem._models.generation.adapter import adapter_of
     from vidmem._models.generation.shard import (
@@ -39,7 +38,7 @@ def generate_clips(inputs, params, models: dict, corpora: dict, model: str, shar
     digests = {"first_frames": {name: hash_frames(frame) for name, frame in given.items()}} if given else {}
     recipe = json.dumps([params.recipe, {**spec, **digests}, params.attention, seed, model_file], sort_keys=True)
     provenance = {**spec, "model_files": hash_text(model_file)[:16], "device": device.kind, "gpu": device.gpu, "run_seed": seed}
-    about = ClipSet(f"generated-{model}", model, spec["size"], spec["fps"], seed, provenance | mark_of(spec))
+    about = ClipSet(f"generated-{model}", model, spec["size"], spec["fps"], seed, provenance)
     files = ClipSetFiles(Path(output.frames), Path(output.clips), Path(output.guidance))
     generate_clip_set(files, adapter, requests, recipe, table, about, times_file(files.guidance))
 

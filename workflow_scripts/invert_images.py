@@ -13,7 +13,6 @@ def invert_images(
     import torch
 
     from vidmem._base.store import save_table
-    from vidmem._compat.parameters import checkpoint_recipe
     from vidmem._datasets.clip_frames import Frames
     from vidmem._invmm.method.inputs import load_describer, load_judge, load_model, load_targets
     from vidmem._invmm.method.noise_files import save_noise
@@ -21,6 +20,7 @@ def invert_images(
     from vidmem._invmm.method.plans import configured_plan
     from vidmem._invmm.method.repeats import invert_with_seeds, noise_arrays
     from vidmem._models.saved_files import with_commits
+    from vidmem._upgrade.inversions import checkpoint_recipe
 
     torch.set_num_threads(threads)
     inversion, seed = params.inversion, params.seed

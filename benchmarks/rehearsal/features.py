@@ -14,6 +14,7 @@ from typing import Any
 import numpy as np
 from scipy.fft import idctn
 from scipy.signal import lfilter
+from synthetic_corpus import GROUP, SyntheticCorpus, load_spectrum
 
 from vidmem._audit.extract.descriptors import normalise
 from vidmem._audit.extract.indexing import Features
@@ -25,7 +26,6 @@ from vidmem._audit.pipeline.settings import start_job
 from vidmem._base.clip_table import clip_row
 from vidmem._base.seeding import random_stream
 from vidmem._base.store import load_table
-from vidmem._compat.forwarding.old_synthetic import GROUP, SyntheticCorpus, load_spectrum
 from vidmem._datasets.items.item import Item
 from vidmem._datasets.reading import Wanted
 from vidmem._datasets.recording import Recording

@@ -9,8 +9,7 @@ properties:
     enum: [2]
     description: Number of this layout.
   run: {type: string, description: Name of the run.}
-  outcome: {$ref: '#/$defs/Outcome', description: The answers in the words of the terminal. Scripts should read this. Verdicts
-      up to 0.6.0 lack it.}
+  outcome: {$ref: '#/$defs/Outcome', description: The answers in the words of the terminal. Scripts should read this.}
   summary:
     type: array
     items: {type: string}
@@ -83,6 +82,8 @@ $defs:
     required: [vidmem, commit, seed, config_sha256, corpus_sha256, computed_by]
     properties:
       vidmem: {type: string, description: Version of vidmem.}
+      method: {type: integer, description: Number of its method. It rises with each version in which the same samples and data
+          can get other findings.}
       commit:
         anyOf:
         - {type: string}
@@ -91,13 +92,12 @@ $defs:
       seed: {type: integer, description: Seed of the run.}
       config_sha256: {type: string, description: Hash of the completed configuration.}
       corpus_sha256: {type: string, description: 'Hash of the training items. It depends on the processor, so compare `corpus`.'}
-      corpus: {$ref: '#/$defs/CorpusIdentity', description: What the gate recognizes the training and held-out data by. Verdicts
-          up to 0.5.0 lack it.}
+      corpus: {$ref: '#/$defs/CorpusIdentity', description: What the gate recognizes the training and held-out data by.}
       computed_by:
         type: array
         items: {type: string}
         description: Descriptor preset and flow estimator of the scores, each with the start of its weights' SHA-256.
-      weights: {type: string, description: Where the weights of SSCD come from. Verdicts up to 0.3.0 lack it.}
+      weights: {type: string, description: Where the weights of SSCD come from.}
   CorpusIdentity:
     type: object
     additionalProperties: false
@@ -136,7 +136,7 @@ $defs:
         items: {type: string}
         description: Ids of all prompts, sorted.
       prompt_choice: {$ref: '#/$defs/PromptChoice', description: 'Present if the prompts are captions of the corpus, or a part
-          of a file. Verdicts up to 0.6.0 lack it.'}
+          of a file.'}
       n_prompts: {type: integer, minimum: 0, description: 'Number of prompts in the audit, the denominator of the rates by score.'}
       n_ok: {type: integer, minimum: 0, description: Prompts that have a usable sample.}
       n_failed: {type: integer, minimum: 0, description: Prompts that failed or were skipped. They count as not memorized.}
@@ -184,7 +184,6 @@ $defs:
         description: Held-out items that duplicate a training item, or are of its video. No baseline counts them.
       doubt: {type: string, description: 'Why the samples may be broken, such as that they are all alike. A low rate is then uninformative.'}
       doubt_code: {type: string, description: The code of `doubt`.}
-      wrong_samples: {type: string, description: Why the stored samples of an earlier version must be generated again.}
       without_input: {$ref: '#/$defs/SomeOf', description: 'Compared samples without an input, out of all. Present if others have
           one, because no sample is ranked then.'}
       first_frame_matches: {$ref: '#/$defs/SomeOf', description: 'Flagged samples without an input that match a training video
@@ -204,8 +203,7 @@ $defs:
       possible_steps: {$ref: '#/$defs/PossibleSteps', description: 'Present if a number in the names of the samples may be a step,
           but was not read.'}
       generated_sha256: {type: string, pattern: '^[0-9a-f]{64}$', description: Hash of the samples. It depends on the processor.}
-      samples_sha256: {type: string, description: 'Hash of the samples'' files if they were read whole, and else of their frames.
-          Verdicts up to 0.5.0 lack it.'}
+      samples_sha256: {type: string, description: 'Hash of the samples'' files if they were read whole, and else of their frames.'}
       model: {$ref: '#/$defs/ModelFiles', description: Where the model or its samples lie.}
   KindVerdict:
     type: object

@@ -13,7 +13,7 @@ import vidmem
 from museum.make import MUSEUM, releases_in, unpack
 from sweeps import slow_except
 from vidmem._cli.command import main
-from vidmem._compat.old_caches import remove_old_frames
+from vidmem._upgrade.caches import remove_old_frames
 
 COLUMNS = ["kind", "generated_file", "training_file", "score", "flagged", "verified", "grade"]
 
@@ -43,7 +43,7 @@ def home(tmp_path, monkeypatch):
     (tmp_path / "cache").rename(tmp_path / "vidmem/features")
     (tmp_path / "vidmem/features/03.sqlite-journal").write_bytes(b"pages")
     (tmp_path / "vidmem/sscd_int8").write_bytes(b"weights")
-    monkeypatch.setattr("vidmem._compat.old_caches.user_cache_path", lambda name: tmp_path / name)
+    monkeypatch.setattr("vidmem._upgrade.caches.user_cache_path", lambda name: tmp_path / name)
     return tmp_path / "vidmem"
 
 

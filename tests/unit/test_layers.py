@@ -17,15 +17,15 @@ from vidmem._base.code_digest import imported_modules
 
 LAYERS = (
     ("errors", "_records"),
-    ("_compat",),
+    ("_upgrade/caches",),
     ("_base",),
+    ("_upgrade",),
     ("_config", "_run"),
     ("_weights", "_video"),
     ("_video_paper/method",),
     ("_datasets", "_metrics"),
     ("_listing",),
     ("_models",),
-    ("_compat/wrong_models",),
     ("_audit/align",),
     ("_audit/extract",),
     ("_audit/search",),
@@ -38,13 +38,12 @@ LAYERS = (
     ("_audit/pipeline",),
     ("_audit", "_video_paper/detection"),
     ("_audit/report",),
-    ("_video_paper", "_invmm/exhibits"),
+    ("_video_paper", "_invmm/exhibits", "_upgrade/matches"),
     ("_tools",),
     ("_workflow",),
     ("_api",),
     ("_tools/follow", "_invmm/call"),
     ("_cli", "extend", "metrics"),
-    ("_compat/forwarding",),
     ("__init__", "__main__"),
 )
 """Packages from the bottom up. Those of one layer do not import each other. A module belongs to the longest name that fits."""
@@ -168,7 +167,7 @@ def test_what_is_wrong_is_found(tmp_path, files, up, round_about):
     assert (upward(arrows), circles(arrows)) == (up, round_about)
 
 
-def test_only_families_listings_and_former_modules_are_imported_by_name(root):
+def test_only_families_and_listings_are_imported_by_name(root):
     """An import by name is no arrow that is seen above."""
     library = root / "workflow_scripts/vidmem"
     named = {name for name, path in modules_of(library).items() if "import_module" in path.read_text(encoding="utf-8")}
@@ -176,11 +175,25 @@ def test_only_families_listings_and_former_modules_are_imported_by_name(root):
         "_base/lazy_names",
         "_datasets/listing_calls",
         "_models/families/records",
-        "_compat/saved_names",
         "_models/pipeline_classes",
-        "_compat/forwarding/former_module",
-        "_compat/forwarding/hook",
+        "_upgrade/models",
     }
+
+
+RELEASE = re.compile(
+    r"(?<![=\d.])0\.[1-8]\.0\b(?!\.)|\b(?:vidmem|release|version) 0\.\d"
+    r"|\b(?:earlier|older|former|first) releases?\b|\bReleases\b"
+    r"|\b(?:c2f3d33|653d54d|b8fa1d5|17c07a6|22ea0ed|4ce4cb46|7ca08d91|fb8af33a|6e8024d6|c2e243a0)"
+)
+"""The version or the commit of a release, or words on what releases did. A pin such as `==0.1.0` is another package's."""
+
+
+def test_only_the_package_of_upgrades_names_a_release(root):
+    files = [root / "Snakefile", root / "config.yaml"]
+    for folder in ("workflow_scripts", "rules", "profiles", "configs"):
+        files += [path for path in (root / folder).rglob("*") if path.suffix in (".py", ".smk", ".yaml", ".js", ".j2")]
+    naming = {path.relative_to(root).as_posix() for path in files if RELEASE.search(path.read_text(encoding="utf-8"))}
+    assert {name.rpartition("/")[0] for name in naming} == {"workflow_scripts/vidmem/_upgrade"}, naming
 
 
 def test_what_benchmarks_take_from_the_library_is_there(root):

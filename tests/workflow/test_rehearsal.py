@@ -5,13 +5,13 @@ import sys
 import numpy as np
 import pandas as pd
 import pytest
+from synthetic_corpus import SyntheticCorpus, load_spectrum
 
 from rehearsal import corpus, login, planted, report, threads
 from rehearsal.features import in_cluster
 from rehearsal.projection import Target, fit_models, load_measurements, split_of
 from rehearsal.runs import DESIGN, Run
 from rehearse import estimate, rehearse
-from vidmem._compat.forwarding.old_synthetic import SyntheticCorpus, load_spectrum
 
 WEBVID = Target(clips=10_000_000, shard_clips=10_000, block_clips=300_000)
 

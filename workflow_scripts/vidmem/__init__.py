@@ -12,7 +12,6 @@ from . import extend as extend
 from . import metrics as metrics
 from ._base.lazy_names import lazy_names
 from ._base.telemetry import turn_off_telemetry
-from ._compat.forwarding.hook import former_attribute  # importing it installs the hook
 from .errors import VidmemError
 
 if TYPE_CHECKING:
@@ -58,14 +57,14 @@ __all__ = [
     "watch",
     "wrap",
 ]
-__getattr__, __dir__ = lazy_names(__name__, otherwise=former_attribute)
+__getattr__, __dir__ = lazy_names(__name__)
 
 turn_off_telemetry()
 
 
 def _require(call: str) -> None:
     from ._base.machine.installed import require
-    from ._compat.old_caches import remove_old_frames
+    from ._upgrade.caches import remove_old_frames
 
     remove_old_frames()
     require(f"vidmem.{call}")

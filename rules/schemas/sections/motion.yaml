@@ -75,11 +75,6 @@ properties:
         minimum: 0
         maximum: 1
         default: 0.005
-      static:
-        description: Former name of static_area. The value 0.0005 is read as static_magnitude, its original meaning.
-        type: [number, "null"]
-        minimum: 0
-        maximum: 1
       affine:
         description: >-
           Motion is natural if an affine field explains more than this fraction of its energy. cofs uses at least 0.92.

@@ -253,7 +253,11 @@ def _prepared(
 ) -> Iterator[tuple]:
     """Training videos, samples, settings and folder of an audit; see in_this_process."""
     ((name, model),) = audit.config["models"].items()
-    samples = [(made, "", 0) for made in list_made(name, model)]  # no sample of a folder has a target
+    listed = list_made(name, model)
+    if any(made.target and made.needs_target for made in listed):
+        got = "stored samples that start from frames of training videos"
+        raise VidmemError("samples that need no target", got, model["path"], "audit them with the command vidmem audit")
+    samples = [(replace(made, target=""), "", 0) for made in listed]
     with in_this_process(audit, progress, cache, weights, on_gpu) as (training, settings):
         yield training, sample_videos(name, model, samples, settings.whole), settings, RunFolder(audit, settings)
 

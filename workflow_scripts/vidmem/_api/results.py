@@ -23,11 +23,12 @@ from .._audit.report.phrases import match_sentence
 from .._audit.report.verdict_file import read_verdict
 from .._audit.verify.grades import SCENE
 from .._base.store import CheckedArray, load_csv, load_tables
-from .._compat.old_caches import remove_old_frames
 from .._datasets.recording import Recording
 from .._metrics.registry import KINDS
 from .._records.match import Match
 from .._records.verdict import ModelVerdict, Verdict
+from .._upgrade.caches import remove_old_frames
+from .._upgrade.matches import has_table_of_matches, with_all_columns, with_scored_matches
 from .._video.stored_frames import at_set_size
 from .._weights.pinned import weights_in
 from .._workflow.followed_files import WORKING_FOLDER
@@ -49,7 +50,7 @@ class Comparison:
         generated_s, training_s: where the best match by content begins and ends in each, in seconds; None for an image.
             Both are equal if the frames could not be aligned: then this one moment matches.
             These are copied seconds only if `verified`, or if `content` reaches the threshold.
-        matches: the matching segments by content and by motion, with the columns of tables/matches.csv but `reason_code`.
+        matches: the matching segments by content and by motion, with the columns of tables/matches.csv.
         weights: where the weights of SSCD that computed the scores come from.
     """
 
@@ -76,7 +77,7 @@ class Comparison:
             bool(matches["verified"].any()),
             spans[0],
             spans[1],
-            _released_columns(matches),
+            matches,
             weights_in([computed_by]),
         )
 
@@ -90,11 +91,6 @@ class Comparison:
             text = f"no score: {best.reason}" if np.isnan(best.score) else f"{best.score:.2f}  {match_sentence(best)}"
             lines.append(f"{best.kind:8} {text}")
         return "\n".join(lines)
-
-
-def _released_columns(matches: pd.DataFrame) -> pd.DataFrame:
-    """A table of matches as the API returns it, which is without the codes of its reasons."""
-    return matches.drop(columns="reason_code", errors="ignore")
 
 
 def strongest_first(matches: pd.DataFrame) -> pd.DataFrame:
@@ -111,7 +107,7 @@ class Result:
     """A finished audit. A notebook shows its answer and its strongest pairs.
 
     Attributes:
-        matches: a row for each sample, kind and matching segment, with the columns of tables/matches.csv but `reason_code`.
+        matches: a row for each sample, kind and matching segment, with the columns of tables/matches.csv.
         verdict: the content of verdict.json: answers, rates with their intervals, and coverage, by model.
         path: folder of its files. That of vidmem.scan is deleted together with the result.
     """
@@ -178,7 +174,7 @@ def _frame(root: Path, name: str, clip_id: str, second: float) -> np.ndarray:
     """The frame of a clip at a second of its file (NaN for an image), uint8 [H, W, 3]. Raises LookupError without one.
 
     Args:
-        name: its set, or a pattern of sets: the first release did not name a model's corpus.
+        name: its set, or a pattern of sets.
     """
     tables = [table for folder in (root, root / WORKING_FOLDER) for table in folder.glob(f"data/{name}/*.clips.parquet")]
     for table in map(str, sorted(tables, key=lambda table: -table.stat().st_mtime)):
@@ -195,11 +191,10 @@ def _frame(root: Path, name: str, clip_id: str, second: float) -> np.ndarray:
 
 
 def load_results(path: Path | str) -> Result:
-    """Open the results of a finished workflow, also those of an earlier version.
+    """Open the results of a finished workflow, whichever version of vidmem made them. A column that it did not store is null.
 
     Args:
-        path: folder results/<run>, or a verdict. A renamed or moved verdict, or one of version 0.1, has only its ten
-            strongest matches of each kind.
+        path: folder results/<run>, or a verdict. A renamed or moved verdict has only its ten strongest matches of each kind.
 
     Raises:
         VidmemError: it has no verdict, or only one that a later run has contradicted.
@@ -216,15 +211,16 @@ def load_results(path: Path | str) -> Result:
     verdict, table = read_verdict(file, "results"), root / "tables/matches.csv"
     if newer := contradicting_table(file):
         warnings.warn(f"This answer is outdated: {newer} contradicts it. Run vidmem audit again.", stacklevel=2)
-    if file.name == "verdict.json" and table.is_file() and any("coverage" in model for model in verdict["models"].values()):
+    is_in_run = file.name == "verdict.json"
+    if not has_table_of_matches(verdict):
+        matches = with_scored_matches(_worst_matches(verdict), verdict, root if is_in_run else None)
+    elif is_in_run and table.is_file():
         matches = read_matches(table)
     else:
         matches = _worst_matches(verdict)
         if any(n_copies(model) > len(model["content"]["worst"]) for model in verdict["models"].values()):
             warnings.warn(f"{path} has no tables/matches.csv, so the result lacks some of its copies.", stacklevel=2)
-    if "training_sources" not in next(iter(verdict["models"].values())):  # releases knew only copies and files
-        matches = matches.assign(memorized=matches["verified"], training_source=matches["training_file"])
-    return Result(_released_columns(matches), dict(verdict), root)
+    return Result(with_all_columns(matches), dict(verdict), root)
 
 
 def read_matches(file: Path) -> pd.DataFrame:
@@ -238,7 +234,7 @@ def records_of(matches: pd.DataFrame) -> list[dict[str, Any]]:
 
 
 def _worst_matches(verdict: Verdict) -> pd.DataFrame:
-    """The ten strongest matches of each model and kind, as a table of matches. The first releases stored no table of all."""
+    """The ten strongest matches of each model and kind, as a table of matches."""
     matches = []
     for name, model in verdict["models"].items():
         for kind in KINDS:

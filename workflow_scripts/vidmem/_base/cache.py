@@ -45,7 +45,7 @@ from typing import IO, Any
 
 import numpy as np
 
-from .._compat.old_caches import remove_old_frames
+from .._upgrade.caches import remove_old_frames
 from ..errors import ClipError, VidmemError
 from .cache_files import (
     DEFAULT_LIMIT_GB,

@@ -87,7 +87,7 @@ def read_footer(path: Path | str) -> Footer:
         file.seek(max(0, size - FOOTER.size))
         end = file.read()
         if len(end) < FOOTER.size or not end.endswith(MAGIC):
-            raise damaged(path, whole, f"{size} bytes without a checksum: cut short, or of an older version")
+            raise damaged(path, whole, f"{size} bytes without a checksum: cut short, or not of this workflow")
         length, block, recipe, crc, _ = FOOTER.unpack(end)
         count = -(-length // block) if block else -1
         if size != length + 4 * count + FOOTER.size:
@@ -206,7 +206,7 @@ def check_table(path: Path | str, content: bytes) -> None:
     """
     place = _place_of_crc(content)
     if place < 0 or not content.endswith(b"PAR1"):
-        what = "without: cut short, of an older version, or not of this workflow"
+        what = "without: cut short, or not of this workflow"
         raise damaged(path, "a whole Parquet table that carries its checksum", f"{len(content)} bytes {what}")
     wanted, found = bytes(content[place : place + 8]).decode(), f"{_table_crc(content, place):08x}"
     if found != wanted:
@@ -230,7 +230,7 @@ def recipe_of(path: Path | str) -> str:
         raise_if_machine_fault(error)
         raise damaged(path, "a whole Parquet table", str(error)[:120]) from error
     if TABLE_KEYS[1] not in found:
-        raise damaged(path, "a table that carries its checksum", "none: of an older version")
+        raise damaged(path, "a table that carries its checksum", "none")
     return found.get(TABLE_KEYS[0], b"").decode()
 
 

@@ -88,30 +88,29 @@ def stated_recipes(paths: Iterable[str]) -> dict[str, str]:
     """Recipes that existing files state, by path. Files whose format states none are left out.
 
     Raises:
-        VidmemError: a file is cut short, or comes from a version that stated no recipe.
+        VidmemError: a file is cut short.
     """
     return {path: recipe_of(path) for path in paths if Path(path).suffix in CHECKED and Path(path).exists()}
 
 
-def check_recipes(expected: Mapping[str, tuple[str, Iterable[str]]], command: str) -> None:
+def check_recipes(expected: Mapping[str, tuple[str, str]], command: str) -> None:
     """Check that existing files were made with a recipe that would make the same now.
 
     Args:
-        expected: path -> (rule, recipes). Files that do not exist, or whose format states no recipe, are not checked. Recipes
-            may be computed when they are asked for: those after the one that a file states are not.
+        expected: path -> (rule, recipe). Files that do not exist, or whose format states no recipe, are not checked.
         command: command line of the workflow, to which options and targets may be added.
 
     Raises:
-        VidmemError: some files have another recipe, are cut short, or come from a version that stated no recipe.
+        VidmemError: some files have another recipe, or are cut short.
     """
     wrong = {}
-    for path, (_, recipes) in expected.items():
+    for path, (_, recipe) in expected.items():
         try:
             found = stated_recipes([path])
         except VidmemError as error:
             wrong[path] = str(error.got)
         else:
-            if found and found[path] not in recipes:
+            if found and found[path] != recipe:
                 wrong[path] = f"another recipe, {found[path] or 'unknown'}"
     if wrong:
         got = "; ".join(f"{path}: {what}" for path, what in list(wrong.items())[:SHOWN])
@@ -120,5 +119,5 @@ def check_recipes(expected: Mapping[str, tuple[str, Iterable[str]]], command: st
         if more:
             rules = " ".join(sorted({expected[path][0] for path in wrong}))
             hint = f"{command} --forcerun {rules}"
-        where = "files that are damaged, copied here, of an older version, or left from before .snakemake was deleted"
+        where = "files that are damaged, copied here, or left from before .snakemake was deleted"
         raise VidmemError("files made with the parameters of this run", got + more, where, hint)

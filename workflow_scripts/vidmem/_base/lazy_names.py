@@ -12,22 +12,15 @@ from types import ModuleType
 from typing import Any
 
 
-def lazy_names(
-    module_name: str, otherwise: Callable[[str], Any] | None = None
-) -> tuple[Callable[[str], Any], Callable[[], list[str]]]:
+def lazy_names(module_name: str) -> tuple[Callable[[str], Any], Callable[[], list[str]]]:
     """The __getattr__ and __dir__ of a public module, which imports the names of its __all__ under `if TYPE_CHECKING`.
 
     Those import statements are read here, too. So type checkers and Python cannot disagree on where a name is defined.
-
-    Args:
-        otherwise: answers for a name outside __all__, or raises AttributeError.
     """
     module = sys.modules[module_name]
 
     def get_name(name: str) -> Any:
         if name not in module.__all__:
-            if otherwise:
-                return otherwise(name)
             raise AttributeError(f"module {module_name!r} has no attribute {name!r}")
         try:
             return getattr(import_module(_origins(module)[name], module.__package__), name)

@@ -32,8 +32,8 @@ _SIGNS = (
     ("weights.json", "loading.json"),
     ("weights.json", "inversions"),
 )
-"""Patterns of files that only a run has together. They are for a run without MARK: one of an earlier release, a copy without
-hidden files, or the lists that a dry run keeps."""
+"""Patterns of files that only a run has together. They are for a run without MARK, such as a copy without hidden files,
+or the lists that a dry run keeps."""
 
 
 def is_run(folder: Path, names: Collection[str]) -> bool:

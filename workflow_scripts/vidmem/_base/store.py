@@ -23,7 +23,6 @@ from typing import TYPE_CHECKING, Any, BinaryIO
 
 import numpy as np
 
-from .._compat.formats import format_of, read_columns, with_former_columns, with_former_keys
 from ..errors import VidmemError
 from .checksums import (
     TABLE_KEYS,
@@ -34,6 +33,7 @@ from .checksums import (
     sign_table,
     sign_table_file,
 )
+from .formats import FORMATS, NUMBER, check_format, kind_of_table
 from .formula_text import guard_text, unguarded_text
 from .machine.faults import raise_if_machine_fault
 from .machine.file_locks import lock_file, released_path
@@ -289,8 +289,9 @@ def _as_stored(path: Path | str, table: pd.DataFrame) -> Any:
     """A table of Arrow whose metadata has room for the checksum."""
     import pyarrow as arrow
 
-    columns = arrow.Table.from_pandas(with_former_columns(path, table), preserve_index=False)
-    noted = format_of(path) | dict(zip(TABLE_KEYS, (_JOB["recipe"], "0" * 8)))
+    columns = arrow.Table.from_pandas(table, preserve_index=False)
+    number = {NUMBER: str(FORMATS[kind])} if (kind := kind_of_table(path)) else {}
+    noted = number | dict(zip(TABLE_KEYS, (_JOB["recipe"], "0" * 8)))
     return columns.replace_schema_metadata({**(columns.schema.metadata or {}), **noted})
 
 
@@ -303,11 +304,23 @@ def load_table(path: Path | str, columns: Iterable[str] | None = None) -> pd.Dat
     content = Path(path).read_bytes()
     check_table(path, content)
     if len(content) > SMALL_TABLE_BYTES:
-        return read_columns(path, content, columns)
+        return _read_columns(path, content, columns)
     return _read_small_table(path, content, None if columns is None else tuple(columns)).copy()
 
 
-_read_small_table = lru_cache(64)(read_columns)
+def _read_columns(path: Path | str, content: bytes, columns: Iterable[str] | None) -> pd.DataFrame:
+    import pyarrow as arrow
+    import pyarrow.parquet as parquet
+
+    file = parquet.ParquetFile(arrow.BufferReader(content))  # pandas would set up a dataset and threads for each small table
+    if kind := kind_of_table(path):
+        check_format(kind, int((file.schema_arrow.metadata or {}).get(NUMBER, 1)), str(path))
+    chosen = None if columns is None else list(columns)
+    table = file.read(chosen, use_threads=False).to_pandas(use_threads=False)
+    return table if chosen is None else table[chosen]  # Arrow passes over a column that the file lacks
+
+
+_read_small_table = lru_cache(64)(_read_columns)
 
 
 def load_tables(paths: Iterable[Path | str], columns: Iterable[str] | None = None) -> pd.DataFrame:
@@ -331,13 +344,13 @@ def save_csv(path: Path | str, table: pd.DataFrame) -> None:
 
     Text that a spreadsheet would compute has an apostrophe before it, see formula_text.guard_text.
     """
-    write_atomic(path, lambda file: append_csv(file, path, table))
+    write_atomic(path, lambda file: append_csv(file, table))
 
 
-def append_csv(file: BinaryIO, path: Path | str, table: pd.DataFrame) -> None:
-    """Write rows as save_csv does, into the open file that will be named `path`. An empty file gets the header first."""
+def append_csv(file: BinaryIO, table: pd.DataFrame) -> None:
+    """Write rows as save_csv does, into an open file. An empty file gets the header first."""
     # The writer quotes a carriage return only if its lines end in one. Outside the quotes they are then taken away.
-    guarded = _each_text(with_former_columns(path, table), guard_text)
+    guarded = _each_text(table, guard_text)
     parts = guarded.to_csv(index=False, header=not file.tell(), float_format="%.6g", lineterminator="\r\n").split('"')
     text = '"'.join(part if place % 2 else part.replace("\r\n", "\n") for place, part in enumerate(parts))
     file.write(text.encode())
@@ -372,7 +385,7 @@ def _each_text(table: pd.DataFrame, change: Callable[[str], str]) -> pd.DataFram
 
 def save_json(path: Path | str, value: Any) -> None:
     """Save a value as JSON with sorted keys; NaN and infinity raise ValueError."""
-    text = json.dumps(with_former_keys(path, value), indent=2, sort_keys=True, allow_nan=False, ensure_ascii=False) + "\n"
+    text = json.dumps(value, indent=2, sort_keys=True, allow_nan=False, ensure_ascii=False) + "\n"
     write_atomic(path, lambda file: file.write(text.encode()))
 
 

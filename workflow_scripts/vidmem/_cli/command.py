@@ -27,13 +27,13 @@ from .._base.code_location import workflow_folder
 from .._base.levels import SIDE_AXES, SIDE_OPTIONS, option_text
 from .._base.machine.faults import MachineError
 from .._base.machine.system import WINDOWS, as_typed, relative
-from .._compat.old_caches import remove_old_frames
 from .._config.first_look import BRIEF, TOLD_LOADING, VERBOSE, is_of_folders
 from .._config.strict_yaml import read_strictly
 from .._datasets.items.guesses import save_guesses
 from .._records.verdict import ModelVerdict, Verdict
 from .._run.door import RunFolder
 from .._tools.follow.stopping import Stop
+from .._upgrade.caches import remove_old_frames
 from .._workflow.outdated_verdict import OUTDATED
 from .._workflow.setup.folder_options import OF_MODEL, READING
 from .._workflow.snakemake_internals.patches.brief_output import BRIEF_SNAKEMAKE
@@ -56,7 +56,6 @@ TARGETS = tuple(name for name in COMMANDS if name not in ("audit", *WITHOUT_SNAK
 """Commands that are targets of the workflow."""
 CORES = ("-c", "--cores", "-j", "--jobs", "--profile", "--workflow-profile", "--executor", "-e")
 """Options of Snakemake that say how much runs at once."""
-USAGE = "vidmem --help lists the commands, and vidmem COMMAND --help their options.\n"
 _QUIET = re.compile(r"--quiet(=.*)?|-[pkfFt]*q\w*")
 """The option with which somebody chooses what Snakemake says; the short one also joined, as in -pq."""
 

@@ -12,7 +12,6 @@ from pathlib import Path
 
 from .._base.code_location import workflow_folder
 from .._config.schema import load_schema
-from .._records.compared import as_compared_verdict
 from .._workflow.outdated_verdict import contradicting_table
 from ..errors import VidmemError
 from .follow_options import CORES
@@ -63,7 +62,7 @@ def compare_results(given: Namespace, new: str) -> int:
         VidmemError: an option that only an audit can follow, or verdicts that cannot be compared.
     """
     from .._audit.report.verdict_file import read_verdict
-    from .._tools.gate.comparable import with_other_samples
+    from .._tools.gate.differences import method_note
     from .._tools.gate.rows import gate_text
     from .._tools.gate.table import gate_table
 
@@ -77,11 +76,11 @@ def compare_results(given: Namespace, new: str) -> int:
     rules = {key: about["default"] for key, about in sections["gate"]["properties"].items() if "default" in about}
     if given.fail_on_memorized:
         rules["new_sources"] = 0
-    before = as_compared_verdict(read_verdict(verdict_path(given.subject), "the older verdict"))
-    now = as_compared_verdict(read_verdict(verdict_path(new), "the new verdict"))
+    before = read_verdict(verdict_path(given.subject), "the older verdict")
+    now = read_verdict(verdict_path(new), "the new verdict")
     if newer := contradicting_table(verdict_path(new)):
         raise VidmemError("a current verdict", f"one that {newer} contradicts", new, "run vidmem audit again")
-    table = gate_table(now, with_other_samples(now, before), rules, sections["interval"]["properties"]["level"]["default"])
+    table = gate_table(now, before, rules, sections["interval"]["properties"]["level"]["default"], any_samples=True)
     print("These are the default rules. For limits, name the new audit's configuration in place of its verdict.")
-    print(gate_text(table, now["models"]))
+    print(gate_text(table, now["models"], method_note(now, before)))
     return int(not table["passes"].all())

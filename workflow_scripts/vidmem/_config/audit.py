@@ -12,7 +12,6 @@ from pathlib import Path
 from typing import Any
 
 from .._base.code_digest import digest_files
-from .._compat.formats import measured
 from .coverage import has_only_pairs, is_whole, searched_corpora
 from .first_pass import stored_estimator, stored_preset
 from .schema import Config
@@ -33,8 +32,6 @@ Regions are described as frames are. So their list has the groups of that of the
 """
 MODEL_RULES = ("generate_clips", "probe_guidance", "mitigate_clips", "invert_images", "probe_model")
 """Rules that load a diffusion model. Their work is network evaluations."""
-MEASURES = ("pooled", "pairs")
-"""Groups of files in LISTED_SHARDS that are measured on the flows."""
 RECIPES: dict[str, int | str] = {
     "generate_clips": 5,
     "train_model": 2,
@@ -43,7 +40,6 @@ RECIPES: dict[str, int | str] = {
     "mitigate_clips": 3,
     "read_corpus": 4,
     "read_features": 5,
-    "measure_flow": 1,
     "list_shards": "709328a5fda3",
     "list_prompts": 2,
     "list_negatives": 2,
@@ -340,9 +336,7 @@ class Audit:
             files = {name: [f"{stem}.{end}" for stem in stems] for name, end in ends.items()}
             return files | {"clips": list(map(clip_table_of, stems))}
         return {
-            name: []
-            if streamed and name == "frames"
-            else [f"{measured(stem) if name in MEASURES else stem}.{end}" for stem in stems]
+            name: [] if streamed and name == "frames" else [f"{stem}.{end}" for stem in stems]
             for name, end in LISTED_SHARDS[kind].items()
         }
 
@@ -363,9 +357,7 @@ class Audit:
         return spare | {
             "query_clips": list(map(clip_table_of, stems)),
             "query_arrays": [f"{stem}.{features}.npy" for stem in stems],
-            "query_rows": [
-                f"{measured(stem) if kind == 'motion' and not self.whole else stem}.{features}.parquet" for stem in stems
-            ],
+            "query_rows": [f"{stem}.{features}.parquet" for stem in stems],
             "references": self.corpus_list(self.compared_with(kind), self.corpus_of(clips)),
         }
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cached_property, lru_cache
 from pathlib import Path
@@ -272,11 +271,3 @@ class Frames:
         """Frames per second of a clip."""
         self.look_up(name, [clip_id])
         return self._known[name, clip_id].fps
-
-
-def sets_of(frames: Frames) -> Mapping[str, ClipShards]:
-    """The clip tables of some frames, by set. Programs for releases may give any object that has the table `clips`."""
-    if hasattr(frames, "sets"):
-        return frames.sets
-    tables = {str(name): ClipShards.of(clips) for name, clips in frames.clips.groupby("set")}
-    return defaultdict(lambda: ClipShards.of(frames.clips[:0]), tables)

@@ -11,6 +11,7 @@ import cv2
 import numpy as np
 
 from .._base.machine.faults import raise_if_machine_fault, suppress_file_faults
+from .._base.store import CheckedArray
 from .._video.decode import Painter, is_picture, read_image
 from .._video.files import LOADING, File, check_file, open_content, state_of
 from .._video.images import USUAL, Look, open_picture
@@ -18,7 +19,7 @@ from .._video.reader import Video
 from .._video.reels import Reel, digest_of, open_footage
 from .._video.tiff_extraction import page_file
 from .._video.tiff_pages import Page
-from ..errors import ClipError
+from ..errors import ClipError, VidmemError
 from .formats.cells import cell_bytes
 from .formats.event_files import image_bytes
 from .items.guesses import spread
@@ -31,6 +32,7 @@ from .items.places import (
     FRAMES,
     MEMBER,
     PAGE,
+    STORED,
     Runs,
     files_of,
     frames_from,
@@ -65,6 +67,8 @@ def content_at(place: Place, look: Look = USUAL) -> Content:
         return cell_bytes(path, *values[1:])
     if kind == CELL_FRAMES:
         return _of_cells(path, look, *values)
+    if kind == STORED:
+        return _of_run(path, *values)
     if kind == FRAMES:
         return _frames(place, look, *values)
     return _of_array(path, look, *values) if kind == ARRAY else path
@@ -172,6 +176,22 @@ def _of_array(
         return digest_of(stored(number).tobytes() for number in spread(range(count), MARKED))
 
     return Reel([1 / rate] * count, frame, mark, stored=stored) if rate else frame(0)[0][None]
+
+
+def _of_run(path: Path, rate: float, first: int, count: int) -> np.ndarray | Reel:
+    """A sample in the frames that a run has stored."""
+    check_file(path)
+    try:
+        frames = CheckedArray(path)[first : first + count]
+    except VidmemError as error:
+        raise ClipError("undecodable", "the stored frames are damaged") from error
+
+    def mark() -> bytes:
+        return digest_of(frames[number].tobytes() for number in spread(range(count), MARKED))
+
+    if not rate:
+        return np.array(frames)
+    return Reel([1 / rate] * count, lambda number: (np.array(frames[number]), []), mark, stored=frames.__getitem__)
 
 
 def glimpses(place: Place, times: tuple[float, ...] = (0.0,), look: Look = USUAL) -> list[np.ndarray]:

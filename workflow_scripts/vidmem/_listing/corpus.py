@@ -108,9 +108,7 @@ def _kept_items(folder: Path, sources: list[dict], clip_ids: Collection[str]) ->
     return [(sources[line.source], line.item) for line in lines]
 
 
-def digest_shards(
-    sources: list[dict], shards: int, endings: bool = True, keep: Callable[[Iterator[Placed]], Iterator[Placed]] = iter
-) -> list[str]:
+def digest_shards(sources: list[dict], shards: int, keep: Callable[[Iterator[Placed]], Iterator[Placed]] = iter) -> list[str]:
     """Digest of each shard of a corpus: of what it lists, and of the sizes and modification times of its files.
 
     A digest only depends on the lines of its own shard, not on the other lines between them. Files of installed packages do
@@ -118,7 +116,6 @@ def digest_shards(
     reading so many times takes too long. A pinned repository counts by its pin, because it may not have been fetched yet.
 
     Args:
-        endings: whether the further endings count that a listed file may have.
         keep: passes the listed items on, and may store them.
 
     Returns:
@@ -131,8 +128,7 @@ def digest_shards(
     common += filter(None, (digest_plugin(LAYOUT_GROUP, source["kind"]) for source in sources))
     for digest in digests if common else []:
         digest.update(f"{common}\n".encode("utf-8", "surrogateescape"))
-    for shard, _, listed in keep(placed_items([source for source in sources if source not in pinned], shards)):
-        item = listed if endings else replace(listed, endings=())
+    for shard, _, item in keep(placed_items([source for source in sources if source not in pinned], shards)):
         # The digest must not depend on where a package is installed.
         listed = replace(item, place=Place("")) if item.packaged else item
         digests[shard].update(f"{listed}\n".encode("utf-8", "surrogateescape"))

@@ -36,6 +36,7 @@ from .folders.folder import Folder
 from .folders.media_tables import LABEL
 from .folders.tiff_pages import as_pages
 from .list_root import OTHER_ROOT, PATH, root_of_list
+from .samples.stored_samples import has_stored_samples, stored_samples
 
 MOST_COPIES = 10**9
 """Copies of a clip that a list may state: more is a slip of the pen, and no table could hold it."""
@@ -51,7 +52,9 @@ def list_folder(source: dict, wanted: frozenset[str] = VIDEO_SUFFIXES | IMAGE_SU
     Raises:
         VidmemError: no such folder, or it may not be entered.
     """
-    if is_episode_list(Path(source["path"])):
+    if source.get("of_samples") and has_stored_samples(source["path"]):
+        yield from (sample.item for sample in stored_samples(source["name"], source["path"]))
+    elif is_episode_list(Path(source["path"])):
         yield from chosen_items(source, lambda whole: Folder(whole, wanted).items())
     else:
         yield from Folder(source, wanted).items()
@@ -156,7 +159,6 @@ def _row_item(source: dict, row: dict, line: int, path: str, identity: str) -> I
         "row": Row(str(source["path"]), line),
         "noticed": row.get("noticed", ""),
     }
-    about["read_as"] = (row["_further"],) if "_further" in row else ()
     about["packaged"] = row["path"].startswith("package:")
     return make_item(source, row["path"], path, start, crop, split, identity=identity, **about)
 

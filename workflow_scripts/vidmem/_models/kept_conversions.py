@@ -8,10 +8,12 @@ from typing import Any
 
 from .._base.hashes import hash_file
 from .._base.json_objects import read_object
-from .._base.store import save_json, save_text
-from .._compat.conversions import RECORD, SETTINGS, present_files
+from .._base.store import save_json
 from ..errors import VidmemError
-from .fingerprint import base_fingerprint, model_fingerprint
+from .fingerprint import base_fingerprint
+
+RECORD = "conversion.json"
+"""File that a conversion writes last."""
 
 
 def kept_record(checkpoint: Mapping[str, Any], folder: Path) -> dict | None:
@@ -30,7 +32,7 @@ def kept_record(checkpoint: Mapping[str, Any], folder: Path) -> dict | None:
 
 
 def renew_conversion(record: dict, folder: Path) -> None:
-    """Give converted files the settings that a conversion would give them now.
+    """Check that converted files are as they were written, and write their record again.
 
     Args:
         record: content of conversion.json.
@@ -39,10 +41,8 @@ def renew_conversion(record: dict, folder: Path) -> None:
     Raises:
         VidmemError: a file has changed since the conversion.
     """
-    for name in record["files"].keys() - SETTINGS.get(record["layout"], {}).keys():
+    for name in record["files"]:
         if hash_file(folder / name) != record["files"][name]:
             hint = f"put {record['file']} back, and convert it again"
             raise VidmemError("a converted file as it was written", "another hash", str(folder / name), hint)
-    for name, text in present_files(folder).items():
-        save_text(folder / name, text)
-    save_json(folder / RECORD, record | {"files": model_fingerprint(folder)})
+    save_json(folder / RECORD, record)

@@ -29,6 +29,7 @@ import torch
 from .._base.json_objects import read_object
 from .._base.logs import LOGGER
 from .._base.machine.installed import install_command
+from .._upgrade.models import correct_scheduler
 from ..errors import VidmemError
 from . import adapters, single_file
 from .fine_tuning import learn_word, weights_of_part
@@ -113,6 +114,7 @@ def _load_classic(kind: Any, spec: GenerationSpec, folder: Path, dtypes: dict[st
     pipeline = load_whole(load, folder, f"a saved {spec.pipeline}", spec.path)
     check_parts(pipeline, spec, folder)
     check_scale(pipeline, spec.path)
+    correct_scheduler(pipeline, folder)
     if file:
         single_file.put_into(pipeline, file, expert, components)
     return pipeline
@@ -305,16 +307,6 @@ def check_scale(pipeline: diffusers.DiffusionPipeline, path: str) -> None:
             'latent diffusion scales nothing: add "scaling_factor": 1.0 to it, or convert the official checkpoint (layout: ldm)'
         )
         raise VidmemError("a scaling_factor of the codes", got, f"{path}/vqvae/config.json", hint)
-
-
-def cast_parts(pipeline: diffusers.DiffusionPipeline, dtype: torch.dtype) -> None:
-    """Cast every network of a pipeline that has no parameter of type `dtype`.
-
-    Without accelerate, diffusers leaves the transformer of Stable Diffusion 3 in the number format of its files. Some networks
-    keep a few layers in float32 on purpose. Their other layers have the type `dtype`, so that they are left as they are.
-    """
-    for part in networks_of(pipeline).values():
-        _cast(part, dtype)
 
 
 def _cast(network: torch.nn.Module, dtype: torch.dtype) -> None:

@@ -32,7 +32,7 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from .._compat.saved_names import import_former_modules
+from .._upgrade.models import stored_modules
 from ..errors import VidmemError
 from .families.deprecated import DEPRECATED, removed_pipeline
 from .families.records import FAMILIES
@@ -84,11 +84,9 @@ def import_families(index: Mapping[str, object]) -> None:
         index: content of model_index.json.
     """
     named = {entry[0] for entry in index.values() if isinstance(entry, list) and entry}
-    import_former_modules()
-    for family in FAMILIES.values():
-        for name, module in family.modules().items():
-            if name in named:
-                sys.modules.setdefault(name, importlib.import_module(module))
+    known = {name: module for family in FAMILIES.values() for name, module in family.modules().items() if name in named}
+    for name, module in (known | stored_modules(index)).items():
+        sys.modules.setdefault(name, importlib.import_module(module))
 
 
 def saved_class(index: dict) -> tuple[str | None, str | None]:

@@ -158,7 +158,7 @@ class Match:
 
     @classmethod
     def from_row(cls, row: Mapping[str, Any]) -> Match:
-        """The match of a row of tables/matches.csv. Columns that its release did not have get their defaults."""
+        """The match of a row of tables/matches.csv. Columns that the row lacks get their defaults."""
         values = {name: row[column] for name, column in CSV_COLUMNS.items() if column in row}
         values["versions"] = int(values["versions"]) if values.get("versions", 0) > 0 else 0  # an empty cell is NaN
         return cls(
@@ -187,7 +187,7 @@ class Match:
 
     @classmethod
     def from_verdict(cls, stored: StoredMatch) -> Match:
-        """The match that a verdict of any release lists. It knows neither its model nor its kind."""
+        """The match that a verdict lists. It knows neither its model nor its kind."""
         values = {name: stored[key] for name, key in JSON_KEYS.items() if key in stored}
         values = {name: math.nan if value is None else value for name, value in values.items()}
         return cls(**{"flagged": stored.get(FORMER_FLAGGED, False), **values})
@@ -204,7 +204,7 @@ JSON_KEYS = {declared.name: declared.metadata["json"] for declared in fields(Mat
 PAGE_DEFAULTS = {declared.name: declared.default for declared in fields(Match) if declared.metadata["on_page"]}
 """Field that the matches of the report page have -> the value with which they do not state it."""
 FORMER_FLAGGED = "memorised"
-"""The key under which the first releases stored `flagged`. A verdict still has it, and it does not mean `memorized`."""
+"""A second key for `flagged` in the matches of a verdict. It does not mean `memorized`."""
 _LEFT_OUT = {declared.name: (declared.default,) for declared in fields(Match) if declared.metadata["is_optional"]} | {
     "versions": (0, 1)
 }

@@ -1,7 +1,7 @@
 """The record of a verdict, which verdict.json holds: the whole audit, and the part on each model.
 
 answer.py has the part on one kind of memorization, coverage.py what was compared, and checkpoints.py the steps of a training.
-A key is NotRequired if it applies only to some audits, or if the verdict of an earlier release lacks it.
+A key is NotRequired if it applies only to some audits, or if a stored verdict may lack it.
 """
 
 from __future__ import annotations
@@ -13,16 +13,19 @@ from .checkpoints import CheckpointRow, PossibleSteps, RunVerdict
 from .coverage import Coverage, Levels, ReadAs, TrainingItems, Unusable
 from .values import Count, Kind, OverallAnswer, Positive, Priority, Sentence, Sha256, Side
 
+METHOD = 8
+"""The number of the audit's method. Raise it, once for a release, if the same samples and data can get other findings."""
 
-class VerdictHead(TypedDict):
-    """What a verdict says of the audit as a whole."""
+
+class Verdict(TypedDict):
+    """The verdict of a vidmem audit."""
 
     format: Literal[2]
     """Number of this [layout](formats.md)."""
     run: str
     """Name of the run."""
     outcome: NotRequired[Outcome]
-    """The answers in the words of the terminal. Scripts should read this. Verdicts up to 0.6.0 lack it."""
+    """The answers in the words of the terminal. Scripts should read this."""
     summary: list[str]
     """The answer as printed at the end of a run. Only a line with a path or a command has over 80 characters."""
     compared: NotRequired[list[Sentence]]
@@ -33,11 +36,6 @@ class VerdictHead(TypedDict):
     """Results that are not defined for a model. No rate replaces them."""
     provenance: Provenance
     """The code, the weights and the data behind the numbers."""
-
-
-class Verdict(VerdictHead):
-    """The verdict of a vidmem audit."""
-
     models: dict[str, ModelVerdict]
     """The verdict on each model, by its name."""
 
@@ -99,6 +97,8 @@ class Provenance(TypedDict):
 
     vidmem: str
     """Version of vidmem."""
+    method: NotRequired[int]
+    """Number of its method. It rises with each version in which the same samples and data can get other findings."""
     commit: str | None
     """Commit of the code. It ends in `-dirty` if the checkout was edited."""
     seed: int
@@ -108,11 +108,11 @@ class Provenance(TypedDict):
     corpus_sha256: str
     """Hash of the training items. It depends on the processor, so compare `corpus`."""
     corpus: NotRequired[CorpusIdentity]
-    """What the gate recognizes the training and held-out data by. Verdicts up to 0.5.0 lack it."""
+    """What the gate recognizes the training and held-out data by."""
     computed_by: list[str]
     """Descriptor preset and flow estimator of the scores, each with the start of its weights' SHA-256."""
     weights: NotRequired[str]
-    """Where the weights of SSCD come from. Verdicts up to 0.3.0 lack it."""
+    """Where the weights of SSCD come from."""
 
 
 class CorpusIdentity(TypedDict):
@@ -151,7 +151,7 @@ class ModelVerdict(TypedDict):
     prompts: list[str]
     """Ids of all prompts, sorted."""
     prompt_choice: NotRequired[PromptChoice]
-    """Present if the prompts are captions of the corpus, or a part of a file. Verdicts up to 0.6.0 lack it."""
+    """Present if the prompts are captions of the corpus, or a part of a file."""
     n_prompts: Count
     """Number of prompts in the audit, the denominator of the rates by score."""
     n_ok: Count
@@ -184,8 +184,6 @@ class ModelVerdict(TypedDict):
     """Why the samples may be broken, such as that they are all alike. A low rate is then uninformative."""
     doubt_code: NotRequired[str]
     """[The code](matches.md#reason-codes) of `doubt`."""
-    wrong_samples: NotRequired[str]
-    """Why the stored samples of an earlier version must be generated again."""
     without_input: NotRequired[SomeOf]
     """Compared samples without an input, out of all. Present if others have one, because no sample is ranked then."""
     first_frame_matches: NotRequired[SomeOf]
@@ -207,7 +205,7 @@ class ModelVerdict(TypedDict):
     generated_sha256: Sha256
     """Hash of the samples. It depends on the processor."""
     samples_sha256: NotRequired[str]
-    """Hash of the samples' files if they were read whole, and else of their frames. Verdicts up to 0.5.0 lack it."""
+    """Hash of the samples' files if they were read whole, and else of their frames."""
     model: ModelFiles
     """Where the model or its samples lie."""
 

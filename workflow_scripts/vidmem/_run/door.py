@@ -2,6 +2,7 @@
 
 Special cases:
     * A run takes a folder that is new, that holds no file, or that is a run of vidmem already. Any other folder is refused.
+    * A run in a format that cannot go on is refused, too, so that it is never overwritten. `_upgrade` decides that.
     * Training data, held-out data and samples may not lie in the folder of their own run. Where they lie around it, as with
       `--training .` or a pattern with `**`, the folders of all runs are left out.
     * A command takes the lock before it reads or writes the settings of a run. A dry run, `preflight`, `estimate` and `trial`
@@ -18,9 +19,11 @@ from pathlib import Path
 from typing import Any, Self
 
 from .._base.folder_walk import first_files
+from .._base.formats import FORMATS, check_format
 from .._base.json_objects import read_object
 from .._base.machine.file_locks import hold_locks
 from .._base.run_marks import MARK, is_run
+from .._upgrade.runs import check_unnumbered_run
 from ..errors import VidmemError
 
 RESULTS = Path("results")
@@ -59,7 +62,7 @@ class RunFolder:
         descriptors: the open lock file, once it is held. A process that inherits it keeps the lock alive.
 
     Raises:
-        VidmemError: the folder holds files of the user, or one of the inputs.
+        VidmemError: the folder holds files of the user, one of the inputs, or a run that cannot go on.
     """
 
     def __init__(
@@ -75,6 +78,7 @@ class RunFolder:
         if not is_checked:
             self._check_inputs(inputs)
             self._check_owner()
+            self._check_format()
 
     def __enter__(self) -> Self:
         return self
@@ -104,8 +108,8 @@ class RunFolder:
         """Mark the folder as that of a run, and set some keys of its record."""
         from .._base.store import save_json  # it loads NumPy, which a plan does without
 
-        record = self.record()
-        if record | keys != record or not (self.root / MARK).exists():
+        record, keys = self.record(), keys | {"format": FORMATS["run"]}
+        if record | keys != record:
             save_json(self.root / MARK, record | keys)
 
     def begin(self) -> None:
@@ -171,6 +175,12 @@ class RunFolder:
                 return
         if file := next((path for path in first_files(self.root) if path.name not in _CLUTTER), None):
             raise VidmemError(expected, f"other files, such as {file}", str(self.root), f"{self.other_name}, or move them")
+
+    def _check_format(self) -> None:
+        if "format" in (record := self.record()):
+            check_format("run", record["format"], str(self.root / MARK), self.other_name)
+        else:
+            check_unnumbered_run(self.root, self.other_name)
 
 
 def _text_of(file: Path) -> str | None:

@@ -12,8 +12,7 @@ import cv2
 import numpy as np
 
 from .._base.machine.faults import raise_if_machine_fault
-from .container import has_alpha_track, limit_decoder, main_stream, open_container, packets_of
-from .files import File
+from .container import limit_decoder
 
 ALPHA_ID = (1).to_bytes(8)
 """How the data beside a packet begins if it is alpha: Matroska's BlockAddID."""
@@ -44,15 +43,6 @@ class AlphaDecoder:
             frame, self.broken = None, True
         self.broken = self.broken and not (frame and frame.key_frame)
         return None if self.broken else frame
-
-
-def is_transparent(file: File) -> bool:
-    """Whether a video has an alpha track in which some pixel is not opaque. Raises ClipError if it cannot be opened."""
-    with open_container(file) as container:
-        if not has_alpha_track(stream := main_stream(container)):
-            return False
-        frames = filter(None, map(AlphaDecoder(stream).decode, packets_of(container, stream)))
-        return any(opacity_of(frame, frame.height, frame.width).min() < 255 for frame in frames)
 
 
 def opacity_of(alpha: av.VideoFrame, height: int, width: int) -> np.ndarray:

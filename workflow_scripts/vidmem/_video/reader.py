@@ -25,7 +25,6 @@ import av
 
 from .._base.cache import note_fault
 from .._base.reasons import Code, caused_by, code_of, has_code
-from .._compat.old_tuples import FormerTuple
 from ..errors import ClipError
 from .container import (
     STREAMED,
@@ -65,7 +64,7 @@ _MOST_BUFFERS = 24
 
 
 @dataclass(frozen=True)
-class Shown(FormerTuple):
+class Shown:
     """A decoded frame.
 
     Attributes:

@@ -7,8 +7,6 @@ from collections.abc import Sequence
 
 ASPECT_TOLERANCE = 0.01
 """Relative difference up to which two aspect ratios count as one. Rounding a side to whole pixels stays below it."""
-SOURCE_FRAME = "source_frame"
-"""Key in the provenance of a sample whose model was given the source's frames, fitted to the model's size."""
 
 
 def has_aspect_of(size: Sequence[int], other: Sequence[int]) -> bool:

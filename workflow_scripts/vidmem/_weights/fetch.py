@@ -35,7 +35,7 @@ from .pinned import (
     place_in,
     weights_hash,
 )
-from .sscd.converted_file import calibration_of, conversion_hash
+from .sscd.converted_file import conversion_hash
 
 
 def cached_weights(name: str, expected: str) -> Path | None:
@@ -60,16 +60,15 @@ def _as_only_writer(destination: Path) -> Iterator[Path]:
             target.replace(destination)
 
 
-def user_weights(name: str, path: Path | str | None, scratch: Path, kept: str = "") -> Path:
+def user_weights(name: str, path: Path | str | None, scratch: Path) -> Path:
     """The file of weights for a call in this process, which lies in the user's cache and is fetched if it is not there.
 
     Args:
         path: a file that the user has named in place of a download.
         scratch: folder for the file if the cache cannot be written.
-        kept: see fetch_weights.
     """
     path = Path(path).expanduser() if path else None
-    expected = named_file_hash(name, path, kept=[kept]) if path else "" if name == DEFAULT else WEIGHTS[name].sha256
+    expected = named_file_hash(name, path) if path else "" if name == DEFAULT else WEIGHTS[name].sha256
     if cached := cached_weights(name, expected):
         return cached
     cache = user_cache_path("vidmem")
@@ -77,13 +76,11 @@ def user_weights(name: str, path: Path | str | None, scratch: Path, kept: str = 
     folder = cache if is_writable and not cache.is_file() else scratch
     with waiting_for(folder / f"{name}.choosing"):  # two first calls may name different networks
         destination = _place_in_cache(folder, name, expected)
-        fetch_weights(name, destination, str(path or ""), kept=kept)
+        fetch_weights(name, destination, str(path or ""))
     return destination
 
 
-def fetch_weights(
-    name: str, destination: Path, path: str = "", sha256: str = "", report: Report | None = None, kept: str = ""
-) -> str:
+def fetch_weights(name: str, destination: Path, path: str = "", sha256: str = "", report: Report | None = None) -> str:
     """Bring weights to a path, and check their hash. If several processes ask at once, one fetches and the others wait.
 
     Args:
@@ -92,7 +89,6 @@ def fetch_weights(
         path: file on this machine to take instead of a download; see named_file_hash.
         sha256: digest that replaces the pinned digest. For the default network it also chooses the origin.
         report: called with the progress of the download.
-        kept: hash of the conversion of `path` that a stored run needs; '' for the current one.
 
     Returns:
         SHA-256 of the weights; see weights_hash.
@@ -108,7 +104,7 @@ def fetch_weights(
         )
     expected = sha256 or ("" if name == DEFAULT else WEIGHTS[name].sha256)
     if path:
-        expected = named_file_hash(name, Path(path), sha256, [kept])
+        expected = named_file_hash(name, Path(path), sha256)
     if not holds(destination, name, expected):
         cached = None
         with _as_only_writer(destination) as target:
@@ -127,7 +123,7 @@ def _obtain(name: str, destination: Path, path: Path | None, expected: str, repo
     from . import origins  # it loads requests, which a call that has its weights does not need
 
     weights = WEIGHTS[name]
-    if name == DEFAULT and not path and calibration_of(WEIGHTS[META].sha256, expected):
+    if name == DEFAULT and not path and conversion_hash(WEIGHTS[META].sha256).startswith(expected):
         path = cached_weights(META, WEIGHTS[META].sha256)  # a preset that runs Meta's file in torch has downloaded it
     if path and is_wheel_of(weights, path):
         return origins.extract(weights, path, destination, expected)

@@ -1,12 +1,11 @@
 """Which weights a run takes, and where they lie among its results.
 
 Other weights have one pinned hash. The default network has two origins, and the first of these decides between them:
-the file or hash that the user names, what the stored run was made with, and what the gate's older verdict was made with.
+the file or hash that the user names, what the stored run was made with, and what the gate's released verdict was made with.
 Without any, the run takes what the user has, or what the download gives.
-A named file of torch is converted with the calibration of the stored run or the older verdict, if that was made from it.
 
 Special cases:
-    * Without a named file, a stored run or an older verdict of `vidmem gate`, a run takes the network in `results/weights/`, or
+    * Without a named file, a stored run or a verdict for `vidmem gate`, a run takes the network in `results/weights/`, or
       else that in your cache. A stored run downloads its own weights again if they are gone.
     * To move a stored run from the wheel to Meta's file, name that file once with `--weights`.
     * To replace your network with a new conversion of Meta's file, delete `sscd_int8*` in your cache, and start in a folder
@@ -14,9 +13,8 @@ Special cases:
     * A named TorchScript file with an unknown hash is accepted if its conversion passes the check on the built-in photographs.
       The wheel's `sscd.onnx` is accepted, too. With another `descriptors.preset`, `--weights` names the weights of that preset.
     * Only `watch` downloads the default network to a named path that does not exist yet.
-    * Jobs rerun when the hash of their weights changes, not the date. Inversions of version 0.1.0 record no hash, and are
-      assumed to match their audit's descriptors. After a change of weights, finish the inversions before you copy results
-      without their dates.
+    * Jobs rerun when the hash of their weights changes, not the date. After a change of weights, finish the inversions before
+      you copy results without their dates.
 """
 
 from __future__ import annotations
@@ -55,8 +53,8 @@ class RunWeights:
 
     @property
     def source(self) -> dict[str, str]:
-        """The arguments `path`, `sha256` and `kept` with which fetch_weights brings them."""
-        return {**self.given, "kept": self.sha256} if "path" in self.given else {"sha256": self.sha256}
+        """The arguments `path` and `sha256` with which fetch_weights brings them."""
+        return dict(self.given) if "path" in self.given else {"sha256": self.sha256}
 
 
 def weights_of_run(config: Mapping[str, Any], name: str, results: Path = Path("results")) -> RunWeights:
@@ -67,13 +65,13 @@ def weights_of_run(config: Mapping[str, Any], name: str, results: Path = Path("r
     key = "descriptors" if is_of_preset and "descriptors" in config["weights"] else name
     given = config["weights"].get(key, {})
     file = results / "weights" / name
-    stated = _stated_hashes(results / config["run"], config.get("against"))
     if name != DEFAULT:
         sha256 = given.get("sha256") or WEIGHTS[name].sha256
     elif "sha256" in given and not is_file_of_torch(Path(given.get("path", ""))):
-        sha256 = _named_hash(given, ())  # the configuration replaces the pinned hash, and so the file with the plain name
+        sha256 = _named_hash(given)  # the configuration replaces the pinned hash, and so the file with the plain name
     else:
-        sha256 = _named_hash(given, stated) if given else _kept_hash(stated, results)
+        stated = _stated_hashes(results / config["run"], config.get("against"))
+        sha256 = _named_hash(given) if given else _kept_hash(stated, results)
         reserved = "" if file.exists() else _reserved_hash(results)
         beside = file.with_name(f"{name}-{sha256[:8]}")
         # A stored run keeps its path, because another one would make Snakemake run its jobs again.
@@ -82,10 +80,10 @@ def weights_of_run(config: Mapping[str, Any], name: str, results: Path = Path("r
     return RunWeights(name, file, sha256, given, f"weights.{key}")
 
 
-def _named_hash(given: Mapping[str, str], kept: Iterable[str]) -> str:
+def _named_hash(given: Mapping[str, str]) -> str:
     with suppress(OSError, VidmemError):  # the check before the first job says what is wrong with the file
         if "path" in given:
-            return named_file_hash(DEFAULT, Path(given["path"]), given.get("sha256", ""), kept)
+            return named_file_hash(DEFAULT, Path(given["path"]), given.get("sha256", ""))
     return given.get("sha256", "")
 
 

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from .._base.cache import remembered_hash
 from ..errors import VidmemError
-from .sscd.converted_file import calibration_of, conversions_of, noted_hash
+from .sscd.converted_file import CALIBRATION, conversion_hash, noted_hash
 
 
 @dataclass(frozen=True)
@@ -76,9 +76,8 @@ def weights_hash(path: Path) -> str:
 
 def origin_of(sha256: str) -> str:
     """Where the weights with a hash, or with its first digits, come from, in words."""
-    calibration = calibration_of(WEIGHTS[META].sha256, sha256) if sha256 else None
-    if calibration not in (None, 1):  # the first has the hash of Meta's file itself
-        return f"{origin_of(WEIGHTS[META].sha256)}, calibration {calibration}"
+    if sha256 and conversion_hash(WEIGHTS[META].sha256).startswith(sha256):
+        return f"{origin_of(WEIGHTS[META].sha256)}, calibration {CALIBRATION}"
     for weights in WEIGHTS.values():
         if sha256 and weights.sha256 and (sha256.startswith(weights.sha256) or weights.sha256.startswith(sha256)):
             if weights.package:
@@ -107,11 +106,11 @@ def default_network_hash(path: Path) -> str:
 
 
 def downloadable_hashes() -> list[str]:
-    """The hashes of the default networks that a download can give: the wheel's, and each conversion of Meta's file."""
-    return [WEIGHTS[DEFAULT].sha256, *conversions_of(WEIGHTS[META].sha256)]
+    """The hashes of the default networks that a download can give: the wheel's, and the conversion of Meta's file."""
+    return [WEIGHTS[DEFAULT].sha256, conversion_hash(WEIGHTS[META].sha256)]
 
 
-def named_file_hash(name: str, path: Path, sha256: str = "", kept: Iterable[str] = ()) -> str:
+def named_file_hash(name: str, path: Path, sha256: str = "") -> str:
     """The hash of the weights that a file of the user gives, without converting it.
 
     The file may be the weights themselves or their wheel. For the default network it may be a file of torch, too:
@@ -119,7 +118,6 @@ def named_file_hash(name: str, path: Path, sha256: str = "", kept: Iterable[str]
 
     Args:
         sha256: digest of the file, which replaces the pinned digest.
-        kept: first digits of the hashes of earlier results. A file of torch gets their calibration, or else the current one.
 
     Raises:
         VidmemError: the file is missing, or is another one.
@@ -129,10 +127,9 @@ def named_file_hash(name: str, path: Path, sha256: str = "", kept: Iterable[str]
     if is_wheel_of(WEIGHTS[name], path):
         return WEIGHTS[name].sha256
     found = weights_hash(path) if name == DEFAULT else remembered_hash(path)
-    if name == DEFAULT and is_file_of_torch(path):
-        wanted = (*kept, "") if found.startswith(sha256) else (sha256,)  # the stated hash may be that of a conversion, too
-        if fitting := [own for digits in wanted for own in conversions_of(found) if own.startswith(digits)]:
-            return fitting[0]
+    # The stated hash may be that of the file, or that of its conversion.
+    if name == DEFAULT and is_file_of_torch(path) and any(own.startswith(sha256) for own in (found, conversion_hash(found))):
+        return conversion_hash(found)
     if found.startswith(sha256 or WEIGHTS[name].sha256):
         return found
     if sha256 and remembered_hash(path).startswith(sha256):  # the hash of a converted file itself

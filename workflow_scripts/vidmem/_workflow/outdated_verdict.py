@@ -30,7 +30,7 @@ def contradicting_table(verdict: Path) -> Path | None:
     for table in (
         (verdict.parent / "content.csv", verdict.parent / "tables/matches.csv") if verdict.name == "verdict.json" else ()
     ):
-        with suppress(OSError, ValueError, KeyError, csv.Error):  # absent, damaged, or of a release
+        with suppress(OSError, ValueError, KeyError, csv.Error):  # absent, damaged, or with other columns
             if table.stat().st_mtime > verdict.stat().st_mtime and _disagree(table, _models_in(verdict)):
                 return table
     return None
@@ -76,7 +76,7 @@ def _disagree(table: Path, models: dict[str, ModelVerdict]) -> bool:
 
 
 def _has_other_findings(rows: list[dict[str, str]], by_kind: KindVerdict) -> bool:
-    """Compare the rows of one model and kind with that part of its verdict, as far as its release has stated it."""
+    """Compare the rows of one model and kind with that part of its verdict, as far as the verdict states it."""
     stated = {"verified": by_kind["verified"]["n"] if "verified" in by_kind else 0}
     if flagged := by_kind.get("per_sample"):
         stated |= {"score": flagged["n"], "flagged": round(flagged["rate"] * flagged["n"])}

@@ -1,4 +1,4 @@
-"""Whether files that a finished shard could not read, or may have misread, are read otherwise now.
+"""Whether files that a finished shard could not read are read otherwise now.
 
 Only these files are tried. Most are damaged and fail again. Then their shard stays, with all that was computed from it.
 
@@ -16,13 +16,11 @@ from __future__ import annotations
 
 import importlib.metadata
 import importlib.util
-import json
 import os
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
-from dataclasses import replace
 from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -30,8 +28,7 @@ from typing import TYPE_CHECKING
 from .._base.file_faults import file_fault
 from .._base.folder_walk import walk_folder
 from .._base.machine.faults import suppress_file_faults
-from .._base.reasons import REASON_COLUMNS, Code, code_of, is_mainly, mentions, reasons_in
-from .._compat.older_audits import DARK, DEEP, MATROSKA
+from .._base.reasons import REASON_COLUMNS, Code, code_of, reasons_in
 from ..errors import ClipError
 
 if TYPE_CHECKING:
@@ -40,18 +37,10 @@ if TYPE_CHECKING:
 
 DECODERS = {"av": "av", "PIL": "pillow", "pillow_heif": "pillow-heif", "cv2": "opencv-python-headless"}
 """Module that decodes or resizes footage -> its distribution."""
-MISREAD = (Code.READ_AS_STILL, Code.TRANSPARENCY_IGNORED)
-"""Codes of the clips that releases may have misread."""
 
-WHOLE = "whole"
-"""Stands for the hash of a video that was searched whole."""
 
 TRIED_PER_CAUSE = 20
 """Files of a large corpus that are tried again for each cause of failure. If all of them fail again, the others are left."""
-TRIED_SUSPECTS = 1000
-"""The same for the files that a release may have misread."""
-_NAMES_MP4 = r'"file": "[^"\\]*\.mp4"'
-"""A provenance whose item or recording is an MP4. WebVid names its items without an ending."""
 
 Failures = Mapping[str, tuple[str, str]]
 """Clip id -> status and reason of its row."""
@@ -121,88 +110,6 @@ def sample_failures(failures: Failures, failed_again: Counter[str]) -> Failures:
 def cause_of_failure(failure: tuple[str, str]) -> str:
     """A status and a reason, without the numbers and the quoted names that differ from file to file."""
     return re.sub(r"\d+|'[^']*'", "", " ".join(failure))
-
-
-def suspects_of(table: str) -> Mapping[str, tuple[str, bool]]:
-    """Rows of a clip table that a release may have misread: clip id -> hash of its pixels, and whether its reason says so.
-
-    A video that was searched whole has the hash WHOLE: that of its first window does not stand for it.
-
-    Raises:
-        VidmemError: the table is damaged.
-    """
-    from .._base.store import load_table
-
-    clips = load_table(table)
-    noted = mentions(clips, *MISREAD)
-    has_low_information = is_mainly(clips, Code.LOW_INFORMATION)
-    dark = (clips["information"] < DARK) & ((clips["count"] == 1) | has_low_information)
-    files = clips.loc[dark, "provenance"].map(lambda provenance: json.loads(provenance).get("file") or DEEP[0])
-    deep = clips.index.isin([row for row, file in files.items() if file.lower().endswith(DEEP)])
-    if "pixels" not in clips:
-        return {}
-    unmarked = ~mentions(clips, Code.ALPHA_TRACK)
-    moving = clips[((clips["fps"] > 0) | has_low_information) & unmarked]
-    moving = moving[~moving["provenance"].str.contains(_NAMES_MP4)]  # parsing millions of them would take minutes
-    found = {}
-    for clip_id, pixels, provenance in zip(moving["clip_id"], moving["pixels"], map(json.loads, moving["provenance"])):
-        if _may_be_matroska(provenance.get("file", "")):
-            found[clip_id] = WHOLE if "recording" in provenance else pixels, False
-    chosen = clips[noted | deep]
-    return found | dict(zip(chosen["clip_id"], zip(chosen["pixels"], noted[chosen.index])))
-
-
-def _may_be_matroska(name: str) -> bool:
-    """Whether a name, or the text of a place, has no ending of another format. Lists and tars name items without any."""
-    from .._datasets.items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES
-
-    endings = [ending for ending in re.findall(r"\.\w+", name.lower()) if ending in IMAGE_SUFFIXES or ending in VIDEO_SUFFIXES]
-    return not endings or endings[-1] in MATROSKA
-
-
-def has_other_pixels(suspects: Mapping[str, tuple[str, bool]], files: Iterable[tuple[Item, Wanted]]) -> bool:
-    """Whether one of the suspects has other pixels now. Unless its reason says so, its header must show 16 bits or alpha."""
-    from .._base.hashes import hash_frames
-    from .._datasets.reading import read_items
-
-    for item, wanted in files:
-        if item.clip_id not in suspects or item.problem:
-            continue
-        pixels, noted = suspects[item.clip_id]
-        alpha = not noted and _has_transparent_frames(item, wanted)
-        if alpha and pixels == WHOLE:
-            return True
-        if pixels != WHOLE and (noted or alpha or _is_deep(item)):
-            (now,) = read_items([item], wanted)
-            if (len(now.frames) or (alpha and now.status == "skipped")) and hash_frames(now.frames) != pixels:
-                return True
-    return False
-
-
-def _has_transparent_frames(item: Item, wanted: Wanted) -> bool:
-    """Whether a video has an alpha track that is used, and that is not opaque throughout."""
-    from .._datasets.availability import locate_item
-    from .._datasets.reading import content_of
-    from .._video.alpha_tracks import is_transparent
-    from .._video.images import BACKGROUNDS
-
-    if wanted.look.transparency in BACKGROUNDS and (item.endings or _may_be_matroska(item.path)):
-        with suppress_file_faults(Exception):  # decoders may raise anything on a damaged file
-            # Without what its list expects, a file is found and not hashed.
-            content = content_of(item.kind, locate_item(replace(item, expect=()))[0], wanted.look)
-            return isinstance(content, Path | bytes) and is_transparent(content)
-    return False
-
-
-def _is_deep(item: Item) -> bool:
-    from .._datasets.reading import content_of
-    from .._video.images import USUAL, is_deep, open_picture
-
-    with suppress_file_faults(Exception):  # decoders may raise anything on a damaged file
-        if isinstance(content := content_of(item.kind, item.place, USUAL), Path | bytes):
-            with open_picture(content) as image:
-                return is_deep(image)
-    return False
 
 
 def corpus_files(corpus: dict, work: Iterable[tuple[dict, Item]]) -> Iterator[tuple[Item, Wanted]]:

@@ -9,8 +9,8 @@ from pathlib import Path
 
 import numpy as np
 
+from ..._base.formats import check_format
 from ..._base.store import save_json
-from ..._compat.formats import current_thresholds
 from ..._metrics.registry import METRICS
 from ...errors import VidmemError
 
@@ -105,7 +105,9 @@ def _stated(threshold: Threshold) -> dict:
 
 def load_in_force(path: Path | str) -> dict[str, dict[str, Threshold]]:
     """Load thresholds that save_in_force saved, or those that a calibration chose: corpus -> metric -> threshold."""
-    saved = current_thresholds(path, json.loads(Path(path).read_text(encoding="utf-8")))
+    saved = json.loads(Path(path).read_text(encoding="utf-8"))
+    if not isinstance(saved.get("format", {}), dict):  # only a later format would state its number; a corpus may have this name
+        check_format("thresholds", saved["format"], str(path))
     thresholds = {}
     for corpus, by_metric in saved.items():
         thresholds[corpus] = {metric: Threshold(**fields) for metric, fields in by_metric.items()}

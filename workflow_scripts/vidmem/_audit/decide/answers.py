@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from ..._base.statistics import Interval, IntervalRule
-from ..._base.text import on_one_line, percent
+from ..._base.text import on_one_line
 from ..._records.coverage import Unusable
 from ..._records.values import AnswerWord, Side
 from ...errors import VidmemError
@@ -25,7 +25,6 @@ WORDS: dict[AnswerWord, str] = {
     UNDEFINED: UNDEFINED,
 }
 """Answer -> its words in a summary."""
-ANSWERS = tuple(WORDS)
 SIZE_FACTORS = tuple(1.2**step for step in range(1, 40))
 """Factors by which `enough_clips` tries to enlarge an audit. They rise in steps of 20 % to about a thousand."""
 
@@ -87,13 +86,6 @@ class Floor:
         """
         plain = difference_interval(share, self.one)
         return Interval(plain.value, difference_interval(share, self.raised).low, plain.high)
-
-    def words(self) -> str:
-        """The baseline in words. Programs for 653d54d call it."""
-        single = f"floor {percent(self.one.value)}"
-        if self.tries > 1:
-            return f"{single} for one clip, {percent(self.raised.value)} for {self.tries} independent tries"
-        return single
 
 
 def is_clear(share: Interval, floor: Floor, rule: AnswerRule) -> bool:

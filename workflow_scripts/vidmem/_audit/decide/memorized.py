@@ -108,7 +108,7 @@ def _pairs(rows: pd.DataFrame, query_column: str) -> pd.DataFrame:
 
 
 def _has_rivals(run: Results, corpus: str) -> bool:
-    """Rivals are scored by GSSCD, so another metric goes by its score alone. Programs for releases declare no descriptors."""
+    """Rivals are scored by GSSCD, so another metric goes by its score alone. So does a job without descriptors."""
     return run.settings["content"]["metric"] == GSSCD and bool(run.files(f"data/corpus-{corpus}/shards-content.json"))
 
 

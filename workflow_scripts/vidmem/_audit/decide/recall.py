@@ -53,7 +53,7 @@ class Recall(NamedTuple):
         return limit / self.rate if limit < self.rate else 1.0
 
     def rules_out(self, bound: float) -> bool:
-        """Whether a bound excludes any rate. That of a released verdict may be below 1 although nothing was found."""
+        """Whether a bound excludes any rate. None does if the search found no copy in its self-test."""
         return bound < 1 and self.rate > 0
 
     def bound_in_words(self, bound: float, rate: str = "a rate") -> str:

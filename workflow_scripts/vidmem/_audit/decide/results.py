@@ -26,7 +26,7 @@ from ..extract.clip_features import ClipFeatures, listed_features
 from ..search.references import ReferenceShards
 from ..search.scores import COLUMNS as SCORE_COLUMNS
 from ..sources.table import Sources, versions_in
-from ..verify.grades import UNTESTED_ROW, verification_table
+from ..verify.grades import verification_table
 from .prompts import with_named_prompts
 from .review import decided_pairs, reviewed_clips, with_decisions
 
@@ -172,15 +172,9 @@ class Results:
         return self.read_once(partial(self.parts, pattern), ("parts", pattern))
 
     def verification(self, clips: str) -> pd.DataFrame:
-        """The verifier's table of a set; see _audit/verify/grades.py.
-
-        It is empty if the job declares no such files, as in programs that were written for earlier releases.
-        """
+        """The verifier's table of a set; see _audit/verify/grades.py. It is empty if the job declares no such files."""
         pattern = f"verified/{clips}/*.parquet"
-        found = self.parts_once(pattern) if self.files(pattern) else verification_table()
-        if "tested" not in found:  # 0.2.0 knew no scenes either
-            found = found.assign(tested=found["verified"] | found.get("scene", False))
-        return found.assign(**{column: value for column, value in UNTESTED_ROW.items() if column not in found})
+        return self.parts_once(pattern) if self.files(pattern) else verification_table()
 
     def sources(self, corpus: str) -> Sources:
         """The training sources of a corpus. Without a table of them, as in `compare`, each video is a source by itself."""

@@ -109,12 +109,6 @@ def findings_from(rows: Iterable[Mapping[str, Any]] | pd.DataFrame) -> pd.DataFr
     return judged(pd.DataFrame(columns))
 
 
-def with_all_columns(findings: pd.DataFrame) -> pd.DataFrame:
-    """A stored table of findings, with defaults for the columns that its release did not have."""
-    defaults = PAIR_COLUMNS | EVIDENCE_COLUMNS | SAMPLE_COLUMNS
-    return findings.assign(**{name: default for name, default in defaults.items() if name not in findings})
-
-
 def judged(table: pd.DataFrame) -> pd.DataFrame:
     """Derive what is said of each pair from its evidence.
 

@@ -60,7 +60,7 @@ def load_estimator(name: str, weights: Path | str | None = None, device: str = "
 
 
 def estimator_mark(name: str) -> str:
-    """An estimator as flows name it in `computed_by`. DIS alone is that of OpenCV 5, which every release pins.
+    """An estimator as flows name it in `computed_by`. DIS alone is that of OpenCV 5, which vidmem pins.
 
     OpenCV 4 computes other flows: their cosine with those of OpenCV 5 may be 0.7.
     """

@@ -23,7 +23,6 @@ from ..decide.table import (
     counted_rows,
     findings_from,
     pairs_of_scores,
-    with_all_columns,
     with_motion_of_copies,
 )
 from ..verify.grades import SAMPLE, verification_table
@@ -51,7 +50,7 @@ def findings_of(run: Results, name: str) -> pd.DataFrame:
     """
     if not run.files(FINDINGS):
         return run.read_once(lambda: _decide_set(run, name), ("findings", name))
-    table = run.read_once(lambda: with_all_columns(load_table(run.file(FINDINGS))), FINDINGS)
+    table = run.read_once(lambda: load_table(run.file(FINDINGS)), FINDINGS)
     of_set = run.read_once(lambda: table[table["set"] == name].drop(columns="set"), (FINDINGS, name))
     return of_set.reset_index(drop=True)
 

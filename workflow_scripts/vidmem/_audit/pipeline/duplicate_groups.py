@@ -62,8 +62,6 @@ def groups_of(run: Results, clips: pd.DataFrame) -> pd.DataFrame:
 def _groups_in_corpus(run: Results, corpus_name: str, names: Sequence[str]) -> dict[str, tuple[str, int]]:
     """Clip id -> its group and the group's size."""
     set_name = f"corpus-{corpus_name}"
-    if set_name not in run.lists("frames"):  # programs that were written for earlier releases do not declare the frames
-        return {}
     references = ReferenceShards.listed(run.lists("content")[set_name], "content")
     corpus = Corpus({"content": references}, partial(run.frames.recordings, set_name))
     versions: dict[str, Versions] = {}

@@ -108,10 +108,7 @@ def _saving_frames(found: Extracted, path: str, size: Sequence[int]) -> Extracte
 
 
 def _saving_flows(found: Extracted, settings: Settings, paths: Mapping[str, Any]) -> Extracted:
-    """Pass the videos on, and save their flows, pooled fields and measures on the way.
-
-    The file of flows is completed last. A shard with flows but without pooled fields would pass for one of the first release.
-    """
+    """Pass the videos on, and save their flows, pooled fields and measures on the way."""
     grid = GRID if settings.whole else settings.flow.grid
     measures: list[tuple[str, np.ndarray]] = []
     with ArrayWriter(paths["flows"], (2, grid, grid), "float16") as flows:

@@ -22,7 +22,7 @@ from ..decide.recall import Recall
 from ..search.motion_rivals import LARGE_CORPUS
 from .notes import SAMPLE_LISTS, n_listed
 from .outcome import leading_answer, n_copies
-from .phrases import ONLY_PAIRS, SIDES, ends, is_of_images, part_of, searched_share, unread
+from .phrases import ONLY_PAIRS, SIDES, is_of_images, part_of, searched_share, unread
 
 ALL_KINDS: tuple[Kind, ...] = (*KINDS, REGIONS)
 SAYS = {
@@ -88,10 +88,7 @@ def answered_kinds(model: ModelVerdict, kinds: Sequence[Kind]) -> list[Kind]:
 
 def answer_text(by_kind: KindVerdict) -> str:
     """Why the answer on one kind is this one, and what would settle it."""
-    if "text" in by_kind:
-        return " ".join(filter(None, (by_kind["text"], by_kind.get("remedy"))))
-    rate = "" if by_kind["share"] is None else f" The rate by score is {percent(by_kind['share'])} {ends(by_kind)}."
-    return sentence(by_kind["reason"]) + rate  # a verdict of a release
+    return " ".join(filter(None, (by_kind["text"], by_kind.get("remedy"))))
 
 
 def pooled_label(model: ModelVerdict) -> str:

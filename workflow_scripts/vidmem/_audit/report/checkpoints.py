@@ -51,20 +51,23 @@ COLUMNS = {
     "copied_motion": "Int64",
     "ruled_out": "bool",
 }
-"""Columns of tables/checkpoints.csv -> their types. A verdict of 0.4.0 lacks the last three."""
+"""Columns of tables/checkpoints.csv -> their types."""
 BASELINE_QUANTILES = (0.05, 0.95)
 """The ends of the range that is shown for real items. A single near-duplicate in a large set does not stretch it."""
 
 
 def checkpoints_table(verdict: Verdict) -> pd.DataFrame:
-    """A row for each checkpoint of a verdict, with COLUMNS. It is empty if no step was recognized."""
+    """A row for each checkpoint of a verdict, with COLUMNS. It is empty if no step was recognized.
+
+    A column that the verdict does not have is null.
+    """
     rows = [
         {**row, "model": name, "weights": row["weights"] or ""}
         for name, model in verdict["models"].items()
         for row in model.get("checkpoints", ())
     ]
     types = {name: kind for name, kind in COLUMNS.items() if not rows or name in rows[0]}
-    return pd.DataFrame(rows, columns=list(types)).astype(types)
+    return pd.DataFrame(rows, columns=list(COLUMNS)).astype(types)
 
 
 def add_checkpoints(verdict: ModelVerdict, run: Results, model: str) -> None:

@@ -30,7 +30,6 @@ from ..search.exact_motion import why_left_out
 from .match_rows import training_file
 
 ABOUT = CLIPS.names_before("content_score")
-FOUND = [name.removeprefix("content_") for name in CLIPS.names_before("content_times")[len(ABOUT) :]]
 COLUMNS = CLIPS.names_before("content_verified")
 PART_ROWS = 50_000
 """Rows of the table that are in memory together."""
@@ -53,7 +52,7 @@ def save_training_clips(run: Results, path: Path) -> pd.DataFrame:
         for corpus in run.corpora:
             with TemporaryFile(dir=path.parent) as scratch:  # a node's own temporary folder may be small, or in memory
                 for rows in _parts_of(run, corpus, scratch):
-                    append_csv(file, path, rows)
+                    append_csv(file, rows)
                     signs = rows.filter([*(f"{kind}_verdict" for kind in KINDS), "content_verified", "content_memorized"])
                     found.append(rows.take(np.flatnonzero(signs.any(axis=1))))
                     yield rows
@@ -70,10 +69,8 @@ def _parts_of(run: Results, corpus: str, scratch: IO[bytes] | None = None) -> It
     findings = stacked([findings_of(run, f"generated-{name}").assign(model=name) for name in models])
     metrics, limits = {kind: run.settings[kind]["metric"] for kind in run.kinds}, run.thresholds(corpus)
     pairs: dict[str, pd.DataFrame] = {kind: _pairs_of_sources(findings, kind) for kind in KINDS}
-    counts = {}
-    if run.files("verified/*"):  # programs for releases declare none
-        for name in ("verified", "memorized"):
-            counts[f"content_{name}"] = pairs["content"].loc[pairs["content"][name], "clip_id"].value_counts()
+    content = pairs["content"]
+    counts = {f"content_{name}": content.loc[content[name], "clip_id"].value_counts() for name in ("verified", "memorized")}
     for items in _sorted_parts(_items_by_shard(run, corpus, set(pairs["motion"]["clip_id"])), scratch):
         rows = _with_matches(items, made, pairs, {kind: limits[metrics[kind]] for kind in KINDS})
         for column, by_id in counts.items():

@@ -23,7 +23,7 @@ from ..._records.verdict import CorpusIdentity
 SEPARATOR = "\x1e"
 LISTED = ("set", "clip_id", "caption", "split", "copies", "count")
 """Columns of a clip table that affect the audit, and that are the same on every machine."""
-RELEASED = (*LISTED, "pixels", "information", "status")
+DECODED = (*LISTED, "pixels", "information", "status")
 """The columns of digest_of_clips."""
 HASHED_ITEMS = 1000
 """Most items of a corpus whose files enter its identity. An audit of windows must open each of them again."""
@@ -41,19 +41,19 @@ class CorpusDigests:
         self._n_compared = 0
         rows = PackedSort()
         for clips in map(_as_first_windows, parts):
-            rows.extend(_lines(clips, RELEASED))
+            rows.extend(_lines(clips, DECODED))
             self._choose(usable(clips))
         # All three digests sort their lines, which begin with the set and the id. So one order serves them all.
-        released = TextHash()
+        decoded = TextHash()
         self._items = TextHash()
         self._pixels = TextHash()
         for line in rows:
             listed, pixels, _, status = line.rsplit(SEPARATOR, 3)
             name, clip_id, _ = listed.split(SEPARATOR, 2)
-            released.add(line)
+            decoded.add(line)
             self._items.add(SEPARATOR.join((listed, status)))
             self._pixels.add(SEPARATOR.join((name, clip_id, pixels)))
-        self.sha256 = released.hexdigest()
+        self.sha256 = decoded.hexdigest()
 
     def _choose(self, compared: pd.DataFrame) -> None:
         self._n_compared += len(compared)
@@ -106,15 +106,15 @@ def _content(video: Recording) -> str:
 
 
 def digest_of_clips(clips: pd.DataFrame) -> str:
-    """Digest of a clip table as every release computed it.
+    """Digest of a clip table, with what was decoded of each clip.
 
     It is no identity, because `information` depends on the processor: equal digests show equal data, and others show nothing.
     """
-    return _digest(clips, RELEASED)
+    return _digest(clips, DECODED)
 
 
 def _as_first_windows(clips: pd.DataFrame) -> pd.DataFrame:
-    """Releases knew only the first window of a video, and stored an internal error as 'undecodable'."""
+    """Each video as its first window, and an internal error as 'undecodable': neither makes a corpus another one."""
     clips = clips.reset_index(drop=True).astype({"status": object})  # a column of Arrow is copied for each changed cell
     has_other_window = clips["provenance"].str.contains('"first_window": {', regex=False)
     for place, provenance in clips.loc[has_other_window, "provenance"].items():

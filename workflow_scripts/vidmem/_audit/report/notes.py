@@ -108,17 +108,11 @@ def merged_notes(
 def _not_compared(model: ModelVerdict) -> Iterator[Note]:
     if part := part_of(model):
         yield Note("searched_part", NOT_COMPARED, {"n": part["n_searched"], "of": part["n_listed"]}, part_warning(part))
-    if "wrong_samples" in model:
-        yield Note("wrong_samples", NOT_COMPARED, {}, model["wrong_samples"])
     if "model" in model and any(file.startswith(OF_SOUND) for file in model["model"].get("files", ())):
         text = "The model can generate sound, which was not compared: the answer is about its frames alone."
         yield Note("sound", NOT_COMPARED, {}, text)
     unusable = model.get("unusable", {})
     yield from unusable_notes(unusable)
-    listed, compared = model["training"]["n_clips"], model["training"]["n_compared"]
-    if listed > compared and "training" not in unusable:  # releases named no cause
-        text = f"{listed - compared} of {listed} training items could not be compared."
-        yield Note("unusable_training", NOT_COMPARED, {"n": listed - compared, "of": listed}, text)
     if model["n_failed"] and (model["prompted"] or "generated" not in unusable):
         failed = "produced no sample" if model["prompted"] else "were not generated"
         text = f"{model['n_failed']} of {model['n_prompts']} {things(model)} {failed}."
@@ -165,7 +159,7 @@ def unusable_notes(unusable: Mapping[Side, Unusable]) -> Iterator[Note]:
 
 
 def _coverage(model: ModelVerdict) -> Iterator[Note]:
-    """Which seconds and files were compared. Verdicts of early releases do not say."""
+    """Which seconds and files were compared."""
     if not (coverage := model.get("coverage")):
         return
     seconds: dict[str, float | None] = {}
@@ -364,8 +358,6 @@ def _memorized_from(test: StatedRankTest) -> str:
     text = f"An unverified sample counts as memorized from a score of {test['threshold']:.2f}"
     if test.get("margin"):
         return f"{text}, if the next three training sources score at least {test['margin']:.2f} less on average."
-    if "margin" not in test and test["highest_threshold"] > test["threshold"]:  # a verdict of 0.4.0
-        return f"{text} (up to {test['highest_threshold']:.2f} where training sources resemble each other)."
     return f"{text}."
 
 

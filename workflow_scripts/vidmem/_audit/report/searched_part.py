@@ -20,7 +20,7 @@ from .phrases import part_warning
 
 def part_of_corpus(run: Results, corpus: str) -> SearchedPart | None:
     """The key `part` of the coverage of a corpus; None if no training item was left out."""
-    sources = run.settings.get("corpora", {}).get(corpus, {}).get("sources", ())  # programs for releases may give none
+    sources = run.settings["corpora"][corpus]["sources"]
     if not any(map(is_partial, sources)):
         return None
     columns = ["clip_id", "source", "split", "status"]

@@ -228,11 +228,6 @@ def _closest_match(models: Sequence[ModelVerdict]) -> list[_Section]:
     return [_Section("Closest match:", [pair], [])] if (pair := strongest_pair(models)) else []
 
 
-def closest_match_lines(models: Sequence[ModelVerdict]) -> list[str]:
-    """The strongest_pair of some models under its heading; nothing if they have no match."""
-    return [line for section in _closest_match(models) for line in _section_lines(section, len(models) > 1)]
-
-
 def _section_lines(section: _Section, with_labels: bool) -> list[str]:
     pairs = (line for model, match in section.pairs for line in _pair_lines(model, match, with_labels))
     return [*wrapped(section.heading, further=""), *pairs, *section.closing]

@@ -12,14 +12,14 @@ import pandas as pd
 
 from ... import __version__
 from ..._base.code_location import code_commit
+from ..._base.formats import VERDICT_FORMAT
 from ..._base.identity import hash_text
-from ..._compat.formats import VERDICT_FORMAT
 from ..._config.audit import CALIBRATED, is_prompted
 from ..._config.schema import read_yaml
 from ..._datasets.sample_provenance import file_of
 from ..._listing.trainers.sample_names import names_setting
 from ..._metrics.registry import KINDS, REGIONS
-from ..._records.verdict import ModelVerdict, Verdict
+from ..._records.verdict import METHOD, ModelVerdict, Verdict
 from ..._weights.pinned import weights_in
 from ...errors import VidmemError
 from ..decide.results import Results
@@ -104,8 +104,6 @@ def _add_names_and_origin(model: ModelVerdict, run: Results, name: str) -> None:
     """Add the keys that say what the ids stand for, and how the samples and their prompts came about."""
     if names := _names(run, name, model):
         model["names"] = names
-    if why := _why_wrong(run, name):
-        model["wrong_samples"] = f"Its samples are of an earlier version, and must be generated again: {why}."
     if levels := levels_of(run, name):
         model["levels"] = levels
     if rank := _prompt_rank(run.settings["models"][name]):
@@ -152,14 +150,6 @@ def _prompt_rank(settings: dict[str, Any]) -> str:
     return "file" if prompts["file"] else prompts["rank"]
 
 
-def _why_wrong(run: Results, name: str) -> str:
-    if run.settings["models"][name]["kind"] != "diffusers":
-        return ""
-    from ..._compat.wrong_models import why_wrong
-
-    return why_wrong(run.settings, name, run.root)
-
-
 def with_provenance(
     models: Mapping[str, ModelVerdict],
     config: Mapping[str, Any],
@@ -187,6 +177,7 @@ def with_provenance(
         "not_done": not_done.to_dict("records"),
         "provenance": {
             "vidmem": __version__,
+            "method": METHOD,
             "commit": code_commit(Path(__file__).parent),
             "seed": config["seed"],
             "config_sha256": hash_text(json.dumps(config, sort_keys=True)),

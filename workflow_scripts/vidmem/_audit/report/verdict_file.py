@@ -1,15 +1,16 @@
-"""Read and check the verdict.json of any release."""
+"""Read and check a verdict.json."""
 
 from __future__ import annotations
 
 import json
 from pathlib import Path
-from typing import Any
+from typing import Any, cast
 
+from ..._base.formats import check_format
 from ..._base.text import on_one_line
-from ..._compat.formats import check_format, current_verdict
 from ..._metrics.registry import KINDS
 from ..._records.verdict import Verdict
+from ..._upgrade.verdicts import upgraded_verdict
 from ...errors import VidmemError
 
 
@@ -19,7 +20,7 @@ def _object(**parts: Any) -> dict:
 
 
 def _known(schema: dict) -> dict:
-    """JSON Schema of a part that is null where an earlier version did not write it."""
+    """JSON Schema of a part that is null where the audit did not record it."""
     return schema | {"type": [schema["type"], "null"]}
 
 
@@ -43,7 +44,7 @@ READ = _object(
 
 
 def read_verdict(path: Path | str, key: str) -> Verdict:
-    """Read a verdict of any release.
+    """Read a verdict, in today's layout.
 
     Args:
         path: file of the verdict.
@@ -60,11 +61,11 @@ def read_verdict(path: Path | str, key: str) -> Verdict:
     except (ValueError, OSError) as error:
         raise VidmemError("a verdict as JSON", on_one_line(str(error)), where, hint) from error
     check_format("verdict", verdict.get("format") if isinstance(verdict, dict) else None, where, hint)
-    verdict = current_verdict(verdict)
+    verdict = upgraded_verdict(verdict)
     for fault in Draft202012Validator(READ).iter_errors(verdict):
         part = ".".join(["verdict", *map(str, fault.absolute_path)])
         raise VidmemError("a whole verdict", on_one_line(fault.message), f"{where}: {on_one_line(part)}", hint)
-    return verdict
+    return cast(Verdict, verdict)
 
 
 def _refuse_constant(name: str) -> float:

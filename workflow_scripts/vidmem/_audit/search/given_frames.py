@@ -28,7 +28,7 @@ from ..._datasets.clip_frames import Frames
 from ..._datasets.recording import Recording
 from ..._datasets.sample_provenance import INPUT, LAST_INPUT, MIN_LIKENESS
 from ..._metrics.registry import CONTINUATION, OWN
-from ..._video.resizing import SOURCE_FRAME, has_aspect_of
+from ..._video.resizing import has_aspect_of
 from ..extract.clip_features import ClipFeatures
 from .conditioned_sample import ConditionedSample, conditioned_samples
 from .held_out_inputs import HeldOutNames
@@ -76,7 +76,7 @@ def beyond_inputs(
     for clip in progress(clips.itertuples(), "inputs", len(clips), "clip"):
         others = pairs[(pairs["query"] == clip.clip_id) & (pairs["reference"] != clip.target)].drop_duplicates("reference")
         needed = {*others["reference"], *{clip.target} & known}
-        real = {one: sources[one] for one in needed & sources.keys() if json.loads(clip.provenance).get(SOURCE_FRAME)}
+        real = {one: sources[one] for one in needed & sources.keys() if json.loads(clip.provenance).get("first_frame")}
         real |= frames.recordings(f"corpus-{name}", needed - real.keys())
         video, target = frames.recordings(clip.set, [clip.clip_id])[clip.clip_id], real.get(clip.target)
         ends = conditioned_samples(clip.provenance, video, target, corpus)
@@ -112,7 +112,7 @@ def _speeds(segments: Sequence[pd.DataFrame]) -> dict[tuple[str, str], float]:
 
 def _as_the_model_saw_them(samples: pd.DataFrame, real: pd.DataFrame, corpus: Mapping[str, Any]) -> dict[str, Recording]:
     """Some clips of a corpus in the aspect ratio of the samples, where its own frames show another part of the source."""
-    size = next((about["size"] for about in map(json.loads, samples["provenance"]) if about.get(SOURCE_FRAME)), None)
+    size = next((about["size"] for about in map(json.loads, samples["provenance"]) if about.get("first_frame")), None)
     if size is None or has_aspect_of(size, corpus["size"]):
         return {}
     scale = min(1.0, READ_SIDE / min(size))

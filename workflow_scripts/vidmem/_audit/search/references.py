@@ -115,7 +115,7 @@ class ReferenceShards:
         """
         files = load_shards(path)
         if missing := [name for name in LISTED[kind] if name not in files]:
-            hint = "an earlier version wrote it: delete it, and run again"
+            hint = "delete it, and run again"
             raise VidmemError(f"a list with {', '.join(LISTED[kind])}", f"no {missing[0]}", str(path), hint)
         clips, arrays, rows = (files[name] for name in LISTED[kind])
         return cls(clips, arrays, rows)

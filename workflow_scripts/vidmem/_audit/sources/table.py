@@ -57,7 +57,7 @@ DEFAULTS = {
     "is_untested": False,
     "overlaps": "",
 }
-"""The values of the columns that a table may lack, as those of releases do."""
+"""The values of the columns that a table may lack, such as one that only states the sources."""
 VERSION_COLUMNS = ["versions", "untested_versions", "overlaps"]
 """The columns of the verifier's table that hold the fields of Versions."""
 MAX_SCENE_SHARE = 0.1

@@ -88,10 +88,6 @@ def read_list(
         expected += f" and some of {', '.join(told[len(required) :])}" if optional else ""
         raise VidmemError(expected, names or "an empty file", str(path), header_hint(names, told))
     empty = dict.fromkeys((column.split("|")[0] for column in known), "")
-    # Releases read such a list without its captions, and a verdict has to say so.
-    empty |= (
-        {"_further": "caption_lists"} if len(find_columns(names, usual[len(required) :])) < len(columns) - len(required) else {}
-    )
     spelt = {name: [other for other in names if find_columns([other], [choice])] for choice in known
              for name in [choice.split("|")[0]] if name in columns}  # fmt: skip
     wanted = list(dict.fromkeys(other for others in spelt.values() for other in others))

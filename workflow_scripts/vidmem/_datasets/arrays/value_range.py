@@ -41,8 +41,6 @@ from .range_words import doubtful_range
 
 Level = float | list[float]
 """The value of black or of white: of all channels, or of each."""
-OTHER_RANGE = "value_range"
-"""Mark in Item.read_as of an array whose range is not the one that its own lowest and highest value suggest."""
 UNCERTAIN_RANGE = "uncertain_range"
 """Mark of an array whose contrast may be wrong. Descriptors bear that, but distances of pixels do not."""
 AS_IMAGE_FILES: Span = (0, 0)
@@ -199,22 +197,7 @@ def _values(extent: Extent) -> str:
 def _for_array(decided: ValueRange, array: ArrayValues) -> ValueRange:
     if array.channels == 1 and any(isinstance(end, list) for end in decided[:2]):
         return ValueRange(*UNIT, problem="an array of grey images, but levels states a mean or deviation for three channels")
-    if decided.problem or decided[:2] == _by_extremes(array):
-        return decided
-    return decided._replace(read_as=(*decided.read_as, OTHER_RANGE))
-
-
-def _by_extremes(array: ArrayValues) -> Span | None:
-    """The range that releases up to 0.5.0 gave an array. A gate must know which items are now read otherwise."""
-    least = min(frame.least for frame in array.frames)
-    most = max(frame.most for frame in array.frames)
-    if array.kind != "float":
-        return BYTES if least >= 0 and most <= 255 else AS_IMAGE_FILES
-    for black, white in (UNIT, SIGNED, BYTES):
-        slack = (white - black) / 4
-        if black - slack <= least < most <= white + slack and (white == 1 or most > max(32, -4 * least)):
-            return black, white
-    return None
+    return decided
 
 
 def to_rgb(frame: np.ndarray, black: Level, white: Level, look: Look) -> tuple[np.ndarray, list[str]]:

@@ -48,8 +48,6 @@ END_OF_NAME = re.compile(r"\.(?!(?<=[0-9]\.)[0-9])")
 LINK = "a text of its sample is a link or no plain file"
 FAILED_DOWNLOADS = "failed_downloads"
 """Mark of a failed download whose texts are in the tar, in Item.read_as."""
-AS_RELEASED = "as_released"
-"""Key of a source that lists such downloads as 0.6.0 did. It only serves to recognize the shards that this release has read."""
 _DAMAGED = "the tar is damaged or ends too early"
 
 
@@ -105,7 +103,7 @@ def list_webdataset(source: dict) -> Iterator[Item]:
             for key, sample in samples:
                 item = _sample_item(source, path, file, key, sample, beside.get(_name_of(key), ()))
                 position = positions.get(readable(f"{path.name}/{_name_of(key)}"))
-                if position is None or item.place.part or AS_RELEASED in source:
+                if position is None or item.place.part:
                     yield item
                 else:
                     lost[position] = replace(lost[position], read_as=(FAILED_DOWNLOADS,))
@@ -197,7 +195,7 @@ def _sample_item(source: dict, path: Path, file: BinaryIO, key: str, sample: Sam
     about["read_as"] = (JOINED_TARS,) * any(isinstance(member, _JoinedMember) for member in sample.values())
     if not endings:
         stated = _object_in(_content_of(file, sample.get(".json")) or b"")[0]
-        if str(stated.get("status")).startswith("failed") and AS_RELEASED not in source:
+        if str(stated.get("status")).startswith("failed"):
             problem = _storable(download_problem(stated["status"], str(stated.get("error_message") or "")))
             about["read_as"] += (FAILED_DOWNLOADS,)
             return make_item(source, name, str(path), problem=problem, status="gone", **about)

@@ -192,7 +192,7 @@ class Item:
 
 
 LATER = ("endings", "noticed", "end_s")
-"""Fields that a digest has only if they say something: earlier items had none of them."""
+"""Fields that a digest has only if they say something, so that adding one does not change the digests of stored shards."""
 _NOT_SHOWN = ("name", "read_as", "example", "role", "label", "row", "episode")
 SHOWN = [(name, "path" if name == "place" else name) for name in Item.__slots__ if name not in _NOT_SHOWN]
 """Fields in the text of an item, with their names there."""
@@ -318,4 +318,4 @@ JOINED_TARS = "joined_tars"
 UNREAD_ARCHIVES = "unread_archives"
 """Mark of the item that stands for an archive, or for a part of it, that is not read."""
 UNREAD_ARRAYS = "unread_arrays"
-"""Mark of an item that is not read, and that 0.5.0 may have ignored without a word."""
+"""Mark of an array, a pickle or a dump that is not read."""

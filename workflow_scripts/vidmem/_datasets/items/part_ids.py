@@ -6,10 +6,8 @@ The first part has the id of the whole file, so that a target or a label that na
 from __future__ import annotations
 
 import hashlib
-import re
 
 DIGITS = 12
-PART_AND_WINDOW = re.compile(rf"(-p[0-9a-f]{{{DIGITS}}})?(-w[0-9]+)?$")
 
 
 class PartIds:
@@ -23,8 +21,3 @@ class PartIds:
         if self._first.setdefault(whole, part) == part:
             return whole
         return f"{whole}-p{hashlib.sha256(repr(part).encode()).hexdigest()[:DIGITS]}"
-
-
-def whole_id(clip_id: str) -> str:
-    """The id of the whole clip for that of a part or a window; any other id itself."""
-    return PART_AND_WINDOW.sub("", clip_id)

@@ -20,6 +20,7 @@ CELL = "cell"
 CELL_FRAMES = "cell frames"
 EVENT = "event"
 PAGE = "page"
+STORED = "stored"
 NUMBERED = re.compile(r"(.*?)([0-9]+)((?:[^0-9/]+[0-9]+x[0-9]+)?[^0-9/]*\.[^./]+)", re.S)
 """A path with a number in its file name: what stands before the last number, the number, and the rest."""
 Runs = dict[tuple[str, str], list[tuple[int, str]]]
@@ -50,6 +51,7 @@ def part_text(kind: str, *values: Any) -> str:
             CELL has whether it is a video, its row in a Parquet file from 0, and its address; see formats/cells.py.
             CELL_FRAMES has the rate, the column with the frames, their first row and their number.
             EVENT has whether it is a video, and the offset, size and checksum of its bytes in an event file.
+            STORED has the rate (0 for an image), and the first row and the number of rows in a run's array of frames.
             PAGE has the rate 0, the fields of a Page of a TIFF, and the file's name in its archive or ''.
     """
     return json.dumps([kind, *values])

@@ -38,7 +38,7 @@ SEGMENTS = "segments"
 ALREADY_CUT = "already_cut"
 """Marks in Item.read_as: of a segment, and of a file that is read whole because its times are those of another video."""
 WRONG_TIMES = "wrong_times"
-"""Mark of a row whose cells state no segment. Releases ignored these columns, so the row is read without them."""
+"""Mark of a row whose cells state no segment. The row is read without them."""
 TIME_NAMES = (
     "{}_s|{}_sec|{}_secs|{}_second|{}_seconds|{}_time_s|{}_time_sec|{}_time_seconds|{} time (seconds)|{}_time|{}time|time_{}|"
     "{}_timestamp|timestamp_{}|{}_timecode|{}|clip_{}|segment_{}|t_{}|{}_ms|{}_time_ms|{}_frame|frame_{}"

@@ -7,7 +7,7 @@ import sys
 import tempfile
 import time
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import AbstractContextManager, nullcontext, suppress
+from contextlib import AbstractContextManager, nullcontext
 from dataclasses import dataclass, replace
 from inspect import signature
 from pathlib import Path
@@ -28,9 +28,6 @@ from ..._base.machine.devices import Device
 from ..._base.machine.faults import naming_machine_faults
 from ..._base.store import save_json
 from ..._base.text import some
-from ..._compat.earlier_inversions import earlier_test_note
-from ..._compat.old_caches import remove_old_frames
-from ..._compat.parameters import checkpoint_recipe
 from ..._config.audit import RECIPES, inversion_keys, sscd_weights
 from ..._models.borrowing import borrowed
 from ..._models.generation.limits import needs_caption
@@ -40,6 +37,8 @@ from ..._models.networks.precision import networks_of, swaps_weights
 from ..._models.signatures import call_of
 from ..._models.wrapping.pipelines import WrappedPipeline
 from ..._run.door import RunFolder
+from ..._upgrade.caches import remove_old_frames
+from ..._upgrade.inversions import checkpoint_recipe
 from ..._video.frames import fit_frames
 from ..._weights.fetch import user_weights
 from ..._weights.pinned import origin_of, weights_hash
@@ -231,7 +230,8 @@ def run(prepared: Prepared, folder: Path) -> InversionResult:
     inversion = settings.inversion | {"dtype": options.dtype or "float32"}
     if cost:
         inversion |= {"dtype": cost.dtype, "offload": cost.offload}
-    weights = weights_for(folder, sscd_weights(inversion["descriptor"]), options.weights)
+    weights = user_weights(sscd_weights(inversion["descriptor"]), options.weights, folder)
+    save_json(folder / "weights.json", {"sha256": weights_hash(weights)})
     describe = load_describer(str(weights), inversion["descriptor"], torch.get_num_threads())
     if prepared.digest and not any(map(swaps_weights, networks_of(prepared.pipeline).values())):  # nobody else holds it
         prepared.pipeline.to(device)
@@ -252,16 +252,14 @@ def run(prepared: Prepared, folder: Path) -> InversionResult:
         judge = ReplicaJudge(describe, items, layout_weights_of(PRESETS[inversion["descriptor"]], weights))
         inverter = Inverter(model, settings.plan, describe, options.seed, slots=1, judge=judge)
         sampler = store.sampler_of(inverter, _targets(inverter, settings))
-        notes = [*settings.notes, *[earlier_test_note(folder / "inversions")] * (inverter.plan != settings.plan)]
         if options.progress:
             # The answer names every stand-in. Only one that draws differently is a reason to stop before the work.
-            warned = [] if sampler.is_alike else sampler_lines(sampler._asdict())
-            for line in (*notes[len(settings.notes) :], *warned):
+            for line in [] if sampler.is_alike else sampler_lines(sampler._asdict()):
                 print(line, file=sys.stderr)
         found = list(_inverted(inverter, settings, store, sampler.is_alike, options.progress))
     about = _about(prepared.label, digest, settings, inverter, options.seed)
     about |= {"weights": origin_of(weights_hash(weights)), "sampler": sampler.used}
-    return InversionResult.of_items(inversion_table(found, sampler.is_alike), about, found, notes, sampler._asdict())
+    return InversionResult.of_items(inversion_table(found, sampler.is_alike), about, found, settings.notes, sampler._asdict())
 
 
 def with_stored_dtype(prepared: Prepared, folder: Path) -> Prepared:
@@ -270,21 +268,8 @@ def with_stored_dtype(prepared: Prepared, folder: Path) -> Prepared:
         return prepared
     if read_object(folder / "model.json").get("path") != prepared.settings.inversion["path"]:
         return prepared
-    # Up to 0.7.0, only a finished run noted its format.
-    stored = read_object(folder / LOADING) or read_object(folder / "invmm.json").get("settings", {})
+    stored = read_object(folder / LOADING)
     return replace(prepared, options=replace(prepared.options, dtype=stored.get("dtype")))
-
-
-def weights_for(folder: Path, name: str, named: Path | str | None) -> Path:
-    """The file of SSCD. A named file of torch gets the calibration of the inversions in a folder, so that these are resumed."""
-    note = folder / "weights.json"
-    kept = read_object(note).get("sha256", "")
-    if not kept and named and (folder / "inversions").is_dir():
-        with suppress(OSError):  # user_weights says what is wrong with the file
-            kept = hash_file(Path(named).expanduser())  # 0.4.0 wrote no note, and its calibration has the file's own hash
-    weights = Path(user_weights(name, named, folder, kept))
-    save_json(note, {"sha256": weights_hash(weights)})
-    return weights
 
 
 def _target(inverter: Inverter, frames: np.ndarray, caption: str) -> Target:

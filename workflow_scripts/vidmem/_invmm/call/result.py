@@ -16,7 +16,6 @@ from ..._api.results import records_of
 from ..._base.identity import hash_text
 from ..._base.json_objects import read_object
 from ..._base.store import save_csv, save_json, save_text
-from ..._compat.earlier_inversions import EARLIER_SETTINGS
 from ..exhibits.page import inversion_page
 from ..summary import InvertedItem, answer_lines, item_lines, summary_of
 
@@ -84,7 +83,7 @@ def save_result(result: InversionResult, folder: Path) -> InversionResult:
 
 def _has_all_of(record: dict[str, Any], earlier: dict[str, Any]) -> bool:
     """Whether the content of one invmm.json has the settings and all scores of another."""
-    stated = EARLIER_SETTINGS | earlier.get("settings", {})  # an earlier release stated fewer settings
+    stated = earlier.get("settings", {})
     return stated == {key: record["settings"].get(key) for key in stated} and _scores_of(earlier) <= _scores_of(record)
 
 

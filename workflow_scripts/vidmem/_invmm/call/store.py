@@ -33,7 +33,7 @@ class Store:
         return self.folder and self.folder / f"{name}.checkpoint"
 
     def sampler_of(self, inverter: Inverter, targets: Iterator[Target]) -> SamplerChoice:
-        """Give an inverter the test that is stored for any of some targets, and check the sampler of its test, once.
+        """Check that the stored inversions of some targets can go on, and check the sampler of an inverter's test, once.
 
         Raises:
             VidmemError: there is no target, or a stored inversion would be replaced.
@@ -53,9 +53,8 @@ class Store:
         return found
 
     def _check_stored(self, inverter: Inverter, target: Target) -> None:
-        """Take over the test of an item's checkpoint. Raise VidmemError if the item would be inverted anew in its place."""
+        """Raise VidmemError if an item would be inverted anew in the place of its checkpoint."""
         checkpoint = self.checkpoint(target, inverter.seed)
-        inverter.adopt_test([target], checkpoint, self.identity)
-        if checkpoint and checkpoint.exists() and not inverter.can_resume(inverter.plan, [target], checkpoint, self.identity):
+        if checkpoint and checkpoint.exists() and not inverter.can_resume([target], checkpoint, self.identity):
             hint = f"to keep it, choose another --name or out; to compute it again, delete {self.folder}"
             raise VidmemError("that stored inversions stay", "one of other hyperparameters", str(checkpoint), hint)

@@ -32,7 +32,7 @@ from ..._audit.report.exhibits.table_files import area, counted
 from ..._audit.report.exhibits.table_layouts import side_by_side
 from ..._audit.report.exhibits.table_words import FEW_IMAGES, duplication, ranking_note, term
 from ..._base.text import as_stated, some
-from ..._datasets.clip_frames import Frames, sets_of
+from ..._datasets.clip_frames import Frames
 from ..method.acceptance import SIMILARITY
 from ..method.chance import COLUMNS as CHANCE_COLUMNS
 from ..method.chance import inverted_row
@@ -163,7 +163,7 @@ def sample_rows(
     for corpus, own in chosen.groupby(chosen["model"].map(corpora)):
         name = f"corpus-{corpus}"
         frames.read(name, own["image_id"])
-        captions |= {(name, clip.clip_id): clip.caption for clip in sets_of(frames)[name].rows(own["image_id"]).itertuples()}
+        captions |= {(name, clip.clip_id): clip.caption for clip in frames.sets[name].rows(own["image_id"]).itertuples()}
     rows = []
     for row in chosen.itertuples():
         replays = load_replays(noise[row.model], row.image_id, row.seed)

@@ -38,7 +38,6 @@ from ..._base.logs import LOGGER
 from ..._base.machine.torch_precision import full_precision
 from ..._base.seeding import seed_of
 from ..._base.store import write_atomic
-from ..._compat.parameters import without_added, without_own_test
 from ..._models.loading import frozen
 from ..._models.networks.offloaded_gradients import one_network_at_a_time
 from ..._models.networks.precision import networks_of
@@ -49,7 +48,7 @@ from .conditioning import Conditioning
 from .draws import Draws, gradient_profile
 from .gradients import Gradients
 from .objective import divergence, prediction_error
-from .plans import OWN_SAMPLER, InversionPlan, with_papers_test
+from .plans import OWN_SAMPLER, InversionPlan
 from .replicas import Describe, Likeness, ReplicaJudge
 from .sampling import dry_step, sample
 from .schedule import AdaptiveWeights
@@ -214,7 +213,7 @@ class Inverter:
             every: number of checks between two writes of the checkpoint.
             report: function that is called after every check.
             identity: text that identifies model and descriptor. A checkpoint of another identity, other targets or another plan
-                is not used, and the inversion starts anew. One of 0.7.0 or earlier goes on under its test: see `adopt_test`.
+                is not used, and the inversion starts anew.
             keep: whether the checkpoint is kept at the end, with all results; otherwise it is removed.
 
         Returns:
@@ -228,8 +227,7 @@ class Inverter:
         self.clean = [self.model.encode(target.frames) for target in targets]
         self.wanted = [np.asarray(self.describe(self.model.as_drawn(target.frames)), np.float32) for target in targets]
         self.state: State = {}
-        self.adopt_test(targets, checkpoint, identity)
-        self.identity, *self.alike = self._identities(self.plan, targets, identity)
+        self.identity, *self.alike = self._identities(targets, identity)
         if checkpoint is not None and checkpoint.exists():
             self._load(checkpoint)
         pipeline = self.model.pipeline
@@ -245,23 +243,10 @@ class Inverter:
             checkpoint.unlink(missing_ok=True)
         return [self.results[place] for place in range(len(targets))]
 
-    def adopt_test(self, targets: Sequence[Target], checkpoint: Path | None, identity: str) -> bool:
-        """Go over to the paper's test if a checkpoint of `run` has it, as all have up to 0.7.0. Returns whether it did.
-
-        The plan then stays so, because scores under two tests do not compare.
-        """
-        former = with_papers_test(self.plan)
-        if former == self.plan or checkpoint is None or not checkpoint.exists():
-            return False
-        if not self.can_resume(former, targets, checkpoint, identity):
-            return False
-        self.plan = former
-        return True
-
-    def can_resume(self, plan: InversionPlan, targets: Sequence[Target], checkpoint: Path, identity: str) -> bool:
-        """Whether `run` would go on from a checkpoint under a plan, and not start anew."""
+    def can_resume(self, targets: Sequence[Target], checkpoint: Path, identity: str) -> bool:
+        """Whether `run` would go on from a checkpoint, and not start anew."""
         stored = torch.load(checkpoint, weights_only=True, map_location="cpu", mmap=True)["identity"]
-        return stored in self._identities(plan, targets, identity)
+        return stored in self._identities(targets, identity)
 
     def _work(self, checkpoint: Path | None, every: int, report: Report | None) -> None:
         periods = 0
@@ -474,13 +459,15 @@ class Inverter:
 
     # Checkpoints are written right after a check, when no random stream has a state that would have to be saved.
 
-    def _identities(self, plan: InversionPlan, targets: Sequence[Target], identity: str) -> list[str]:
-        """Digests of all that decides the result: as it is stated now, on other devices, and as c2f3d33 stated it."""
+    def _identities(self, targets: Sequence[Target], identity: str) -> list[str]:
+        """Digests of all that decides the result: on this device, and then on the others."""
         images = [(target.image_id, hash_frames(target.frames), target.caption) for target in targets]
-        today = without_own_test(asdict(plan))
+        plan = asdict(self.plan)
+        for fields, switch in ((plan, "keep_clipping"), (plan["acceptance"], "verify")):
+            if not fields[switch]:  # stored checkpoints name these only if they are on
+                del fields[switch]
         return [
-            hash_text(identity, hash_text(json.dumps(fields), self.seed, device, images))
-            for fields in (today, without_added(today))
+            hash_text(identity, hash_text(json.dumps(plan), self.seed, device, images))
             for device in (str(self.model.device), "cpu", "cuda", "cuda:0", "mps", "mps:0")
         ]
 

@@ -18,7 +18,7 @@ from ..._base.logs import LOGGER
 from ..._base.machine.devices import Device, torch_device
 from ..._base.machine.number_formats import check_precision
 from ..._base.store import stacked
-from ..._datasets.clip_frames import Frames, sets_of
+from ..._datasets.clip_frames import Frames
 from ..._models.generation.limits import check_request
 from ..._models.generation_spec import GenerationSpec
 from ..._models.loading import load_pipeline
@@ -90,7 +90,7 @@ def load_targets(
     drawn: list[pd.DataFrame] = []
     n_usable = 0
     short = 0
-    for name, of_set in sets_of(pictures).items():
+    for name, of_set in pictures.sets.items():
         for table in map(usable, map(groups.members, of_set.each())):
             n_usable += len(table)
             short += int((table["count"] < length).sum())

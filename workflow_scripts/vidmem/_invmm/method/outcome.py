@@ -78,8 +78,8 @@ PROBED = ["n_shown", "n_ordinary", "own_sampler", "sampler", "sampler_is_alike"]
 
 
 def with_probes(table: pd.DataFrame, evidence: pd.DataFrame) -> pd.DataFrame:
-    """A table of images with the columns PROBED. They are empty for a probe of 0.7.0 or earlier."""
-    probed = evidence.reindex(columns=["model", "image_id", *PROBED]).astype({"model": object, "image_id": object})
+    """A table of images with the columns PROBED."""
+    probed = evidence[["model", "image_id", *PROBED]].astype({"model": object, "image_id": object})
     probed = probed.astype({"n_shown": "Int64", "n_ordinary": "Int64", "sampler_is_alike": "boolean"})
     return table.merge(probed, how="left", on=["model", "image_id"])
 
@@ -103,6 +103,8 @@ MEASURED = ["score", "score_low", "score_high", "kl_mean_part", "kl_variance_par
 def split_presets(table: pd.DataFrame) -> pd.DataFrame:
     """Give every preset of SSCD its own columns, such as `score_sscd-288`, for a file: scores of two presets do not compare.
 
+    With a single preset, the columns also stand at the end under their plain names.
+
     Args:
         table: a table with the column descriptor, the preset of each row, and some of MEASURED.
     """
@@ -113,17 +115,8 @@ def split_presets(table: pd.DataFrame) -> pd.DataFrame:
             columns |= {f"{name}_{preset}": table[name].where(table["descriptor"] == preset) for preset in presets}
         else:
             columns[name] = table[name]
-    return pd.DataFrame(columns)
-
-
-def join_presets(table: pd.DataFrame) -> pd.DataFrame:
-    """Undo `split_presets`: one column for each of MEASURED. Its values compare within one preset only."""
-    parts = {f"{name}_{preset}": name for name in MEASURED for preset in set(table["descriptor"])}
-    columns: dict[str, pd.Series] = {}
-    for name in table:
-        whole = parts.get(name, name)
-        columns[whole] = columns[whole].fillna(table[name]) if whole in columns else table[name]
-    return pd.DataFrame(columns)
+    plain = {name: table[name] for name in MEASURED if name in table and len(presets) == 1}
+    return pd.DataFrame(columns | plain)
 
 
 def separation(scores: pd.DataFrame, planted: int, interval: IntervalRule, seed: int) -> pd.DataFrame:

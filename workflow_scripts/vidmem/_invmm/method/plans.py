@@ -160,11 +160,6 @@ PRESETS = {
 }
 
 
-def with_papers_test(plan: InversionPlan) -> InversionPlan:
-    """A plan that tests by similarity alone, with a plain deterministic sampler. All plans did so up to 0.7.0."""
-    return replace(plan, acceptance=replace(plan.acceptance, verify=False), keep_clipping=False)
-
-
 def configured_plan(inversion: dict, **changes: Any) -> InversionPlan:
     """Plan of an inversion of the configuration, with some further fields changed. For the errors, see plan_of."""
     return plan_of(inversion["preset"], inversion["mode"], inversion["plan"] | changes, bool(inversion.get("first_frame")))

@@ -18,7 +18,6 @@ from ..._datasets.arrays.containers.stored import Container, StoredArray
 from ..._datasets.arrays.layout import (
     SIDE,
     Layout,
-    axes_of,
     find_layout,
     has_alpha,
     has_colours,
@@ -36,8 +35,7 @@ from ..._datasets.items.item import Place
 from ..._datasets.items.roles import LATENT_SHAPES, NAMED_MAPS
 from ..._video.size_limits import MAX_FRAME_PIXELS, MAX_IMAGE_PIXELS, check_size
 from ...errors import ClipError
-from ..roles.vocabulary import OTHER_DATA
-from .hints import CACHE_FOLDER, words_of
+from .hints import CACHE_FOLDER
 from .other_data import (
     Setting,
     has_classes,
@@ -59,7 +57,6 @@ class Batch(NamedTuple):
     Attributes:
         key: its name in the file; '' for the only one.
         items, frames: how many items it has, and how many frames each of them.
-        is_usual: whether it is a batch of numbers with an axis of channels, under a name of no other data.
         layout: the fields of its Layout; None if that follows from its shape.
         summary: of its values, from which the range of the set is decided.
         form: its axes and the shape of a frame. The arrays of a set that share it are read alike.
@@ -71,7 +68,6 @@ class Batch(NamedTuple):
     key: str
     items: int
     frames: int
-    is_usual: bool
     layout: Layout | None
     summary: Any
     form: str
@@ -145,10 +141,8 @@ def _batch(key: str, stored: StoredArray, layout: Layout, setting: Setting, is_s
     array = stored.read()
     places = spread(range(items * frames), SUMMARIZED_FRAMES)
     summary = summarize(layout.frame(array, *divmod(place, frames)) for place in places)
-    is_usual = layout.axes == axes_of(stored.shape, stored.dtype) != "HWCN" and stored.dtype != bool
-    is_usual &= not words_of(f"{setting.file} {key}") & OTHER_DATA and stored.shape[:2] != (3, 1) and "/" not in key
     own = None if layout == layout_of(stored.shape, stored.dtype) else layout
-    batch = Batch(key, items, frames, is_usual, own, summary, f"{layout.axes} {[*map(layout.size, 'HWC')]}", is_stated)
+    batch = Batch(key, items, frames, own, summary, f"{layout.axes} {[*map(layout.size, 'HWC')]}", is_stated)
     if is_stated:
         return batch
     may_be_frames = frames == 1 < items and layout.shape[layout.axes.index("N")] > 1

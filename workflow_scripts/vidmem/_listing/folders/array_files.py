@@ -32,14 +32,12 @@ from .embedding_files import embedding_files
 from .endings import rules_out_arrays
 from .sequences import FEWEST, KEPT_APART, NONE, ROUGH, SMOOTH, continuity, rate_of
 from .tree import ARRAYS, Tree, is_archive
-from .unread_files import namesake_of, was_named
+from .unread_files import namesake_of
 
 if TYPE_CHECKING:
     from ..._datasets.arrays.value_range import ValueRange
     from ..arrays.batches import Batch
 
-ARRAY_FORMATS = "array_formats"
-"""Mark in Item.read_as of an array that 0.5.0 may have ignored, or read in another layout."""
 PROBED = 50
 """If so many of the largest, the smallest and evenly spread files of a cache have no images, the others are not opened."""
 NO_IMAGES = reworded(NO_FOOTAGE, f"{NO_FOOTAGE} its arrays of images")
@@ -155,7 +153,6 @@ class ArrayFiles:
 
     def _examine(self, path: Path) -> dict[str, Any] | None:
         from ..._datasets.arrays.containers.opening import open_container
-        from ..._datasets.arrays.layout import axes_of
         from ..._datasets.contents import first_frame
         from ..arrays.batches import batches_in
         from ..arrays.other_data import Setting
@@ -182,12 +179,6 @@ class ArrayFiles:
             return {} if is_other else {"fault": [error.status, error.reason]}
         if container.opaque and not found.batches and self._has_encoded_images(path):
             return {}  # embedding_files names it
-        if _is_other_data(found._asdict()) and path.suffix.lower() in ARRAYS and not namesake:
-            unnamed = (
-                one for key, one in container.arrays.items() if not words_of(f"{name} {key}") & {*LATENTS, "embed", "hidden"}
-            )
-            if any(axes_of(one.shape, one.dtype) for one in unnamed):  # 0.5.0 took it for images
-                found.marks[name] = ARRAY_FORMATS
         return found._asdict()
 
     def _has_encoded_images(self, path: Path) -> bool:
@@ -273,11 +264,9 @@ class ArrayFiles:
         name = self._tree.name(path)
         file = self._tree.place(path)
         survey = self._surveys[path]
-        was_opened = path.suffix.lower() in ARRAYS and not file.part  # by 0.5.0, too
         if "fault" in survey:
             status, reason = survey["fault"]
-            mark = "" if (was_opened or was_named(path)) and not self._namesake(path) else UNREAD_ARRAYS
-            yield make(name, file, Caption(), "unread_files", mark, problem=not_read(reason), status=status)
+            yield make(name, file, Caption(), "unread_files", UNREAD_ARRAYS, problem=not_read(reason), status=status)
             return
         unread = {key: why for key, why in survey["unread"].items() if not self._is_excluded(path, key)}
         splits = {self._source["split"]} if unread else set()
@@ -293,7 +282,7 @@ class ArrayFiles:
                 splits.add(one.role.split or self._source["split"])
                 marks.add(SET_AXES * bool(one.batch.doubt))
             else:
-                yield from self._of_batch(one, caption, make, was_opened and one.batch.is_usual)
+                yield from self._of_batch(one, caption, make)
                 if one.batch.time_doubt and self._source["sequences"] != "never":
                     about = {"problem": not_read(one.batch.time_doubt), "split": one.role.split}
                     yield make(f"{one.name} (as videos)", file, Caption(), "unread_files", UNREAD_ARRAYS, TIME_FIRST, **about)
@@ -307,15 +296,13 @@ class ArrayFiles:
             split = splits.pop() if len(splits) == 1 else ""
             yield make(name, file, Caption(), "unread_files", UNREAD_ARRAYS, *sorted(marks), problem=problem, split=split)
 
-    def _of_batch(self, one: Listed, caption: Caption, make: Callable[..., Item], was_read: bool) -> Iterator[Item]:
+    def _of_batch(self, one: Listed, caption: Caption, make: Callable[..., Item]) -> Iterator[Item]:
         from ..arrays.batches import prompts_in
 
         batch = one.batch
         how = NONE if one.continuity in KEPT_APART else one.continuity
-        marks = ["arrays", "" if was_read else ARRAY_FORMATS, KEPT_APART.get(one.continuity, "")]
+        marks = ["arrays", KEPT_APART.get(one.continuity, "")]
         marks += [*one.role.marks, *one.values.read_as, one.mark]
-        if batch.layout and batch.layout[0] in ("NTHW", "NNHW") and batch.layout[1][0] == 4:  # 0.6.0 took them for channels
-            marks.append(SET_AXES)
         if batch.layout and batch.layout[0][0] == "T" and not batch.is_stated:
             marks.append(TIME_FIRST)
         rate = rate_of(self._source, batch.items if how else batch.frames, 1, how or SMOOTH) if how or batch.frames > 1 else 0

@@ -62,7 +62,7 @@ from .sequences import (
 )
 from .tiff_pages import page_items, stacks_among
 from .tree import ARRAYS, Tree, is_archive
-from .unread_files import has_latent_columns, is_dump, may_hold_footage, was_named, why_unknown, why_unread
+from .unread_files import has_latent_columns, is_dump, may_hold_footage, why_unknown, why_unread
 
 if TYPE_CHECKING:
     from ..._datasets.formats.archives import Member
@@ -230,7 +230,7 @@ class Folder:
         mark = "unread_files" if is_unread(problem) else "side_files" if has_code(problem, Code.HIDDEN, Code.MASK) else ""
         packed = UNREAD_ARCHIVES * (is_unread(entry.problem) and is_archive(path.name))
         content = EMBEDDED_IMAGES * (is_unread(problem) and path in self._embedding)
-        if path in self._unknown or (self._unread.get(path) and is_dump(path.name) and not was_named(path)):
+        if path in self._unknown or (self._unread.get(path) and is_dump(path.name)):
             content = UNREAD_ARRAYS
         about = {"problem": problem, "status": entry.status or "skipped"}
         marks = [mark, packed, content, *role.marks]

@@ -89,8 +89,6 @@ ROW_OF_NUMBERS = re.compile(rb"^(?:[-+.\deE]+[,;\t ]){%d}" % (FEWEST_COLUMNS - 1
 TABLE_BYTES = 2**18
 """So much of a text table is searched for such a row."""
 TEXT_TABLES = (".csv", ".tsv")
-FORMERLY_NAMED = re.compile(r"(^|[^a-z])((data|test)_batch|images|imgs|videos|frames|samples|^sample|pixels)([^a-z]|$)", re.I)
-"""Names of the pickles and dumps that 0.5.0 counted as not read."""
 UNKNOWN_FORMAT = "a file of an unknown format: if it has images, save them with numpy.save"
 FLAT_TABLE = "a table with many numbers in each row: if these are images, save them with numpy.save"
 
@@ -108,11 +106,6 @@ def remedy_of(name: str) -> str:
 def is_cached(name: str) -> bool:
     """Whether a relative path is that of tensors in a trainer's cache."""
     return name.lower().endswith((*TENSORS, ".arrow")) and bool(CACHE_FOLDER.search(name))
-
-
-def was_named(path: Path) -> bool:
-    """Whether 0.5.0, too, counted a pickle or a dump as not read. The gate against its verdicts passes over the others."""
-    return bool(FORMERLY_NAMED.search(path.stem)) and not path.name.lower().endswith((".safetensors", *CHECKPOINTS))
 
 
 def is_dump(name: str) -> bool:

@@ -30,12 +30,10 @@ from ..._datasets.items.item import (
     readable,
 )
 from ..._datasets.items.places import array_name
-from ..._datasets.items.roles import GIVEN, INPUT_IMAGES, LATENT_SHAPES, NAMED_ARRAYS, NAMED_FILES, SECOND_FORM, SIDE_FILES
+from ..._datasets.items.roles import GIVEN, SECOND_FORM, SIDE_FILES
 from ..._datasets.sample_provenance import INPUT, LAST_INPUT, UNSPLIT_SHEETS
 from ...errors import VidmemError
 from ..corpus import LISTED_FILES
-from ..folders.array_files import ARRAY_FORMATS
-from ..folders.second_forms import REPEATED_VIDEOS
 from ..folders.tiff_pages import as_pages
 from ..folders.tree import is_hidden, is_packed, matcher
 from ..list_root import OTHER_ROOT, PATH, root_of_list
@@ -44,6 +42,7 @@ from .comparisons import generated_panels
 from .first_frames import OPTION, NoSampleFitsError
 from .inputs import LAST_FRAMES, Inputs, last_inputs_of_list
 from .second_forms import SECOND_FORMS, second_forms
+from .stored_samples import has_stored_samples, stored_samples
 from .tiles import Tile, tiles_of
 
 NOTED = ("model", "version", "created", "settings")
@@ -67,6 +66,7 @@ class Made:
         seed: seed that the list states; -1 for none.
         noted: cells of the columns NOTED that are not empty, and under INPUT and LAST_INPUT the files that the model was given.
         where: where the clip is listed: list and line, or file in the folder.
+        needs_target: whether a target that the corpus lacks is an error. Otherwise the clip then has no target.
     """
 
     item: Item
@@ -74,8 +74,9 @@ class Made:
     prompt_id: str
     target: str
     seed: int
-    noted: Mapping[str, str]
+    noted: Mapping[str, Any]
     where: str
+    needs_target: bool = True
 
     @property
     def whole_file(self) -> str:
@@ -104,6 +105,12 @@ def list_made(name: str, model: dict) -> list[Made]:
         VidmemError: no such list or folder, no clip, unknown columns, a cell that is no whole number, or a sample that is
             listed twice. An input is missing, or no sample starts from an image of the folder of first frames.
     """
+    if has_stored_samples(model["path"]):
+        # Another audit may name the same training items otherwise. But a given frame must never be taken for a copy.
+        return [
+            Made(item, item.name, prompt_id, target, seed, conditioning, model["path"], needs_target=bool(conditioning))
+            for item, prompt_id, target, seed, conditioning in stored_samples(name, model["path"])
+        ]
     inputs = Inputs(model)
     made = _with_tiles(name, model, inputs)
     if not made:
@@ -176,7 +183,7 @@ def _with_inputs(made: list[Made], inputs: Inputs, model: Mapping[str, Any]) -> 
 
 
 def _with_last_inputs(made: list[Made], inputs: Inputs) -> list[Made]:
-    """The clips with the images to end on. A missing one is no error, because releases read such a folder."""
+    """The clips with the images to end on. A missing one is no error: its sample's end then counts as generated."""
     asked = [one for one in made if not one.item.problem]
     taken = {one.noted[INPUT] for one in made if INPUT in one.noted}
     completed = {}
@@ -228,7 +235,7 @@ def stray_files(name: str, model: dict) -> list[str]:
 
 def left_out_items(name: str, model: dict) -> list[Item]:
     """The entries of a model's folder that are no samples, each with its problem; none for a list."""
-    if not is_folder(model):
+    if not is_folder(model) or has_stored_samples(model["path"]):
         return []
     inputs = Inputs(model)
     items = (
@@ -319,7 +326,6 @@ def _list_rows(path: Path, exclude: Iterable[str] = ()) -> Iterator[tuple[str, d
                 raise VidmemError("the image or video that the model was given", cells["input"], f"{path}, line {line}")
         cells["prompt"] = checked_text(cells["prompt"])[0] or cells["prompt"]  # without a mark, else a prompt has two ids
         item = Item("", "", "folder", parse_place(str(root / cells["path"])), noticed=cells.get("noticed", ""))
-        item = replace(item, read_as=(cells["_further"],)) if "_further" in cells else item
         if root != path.parent:
             item = replace(item, read_as=(*item.read_as, OTHER_ROOT))
         where = f"{path}, line {line}"
@@ -331,15 +337,9 @@ def _list_rows(path: Path, exclude: Iterable[str] = ()) -> Iterator[tuple[str, d
 
 def _folder_rows(name: str, model: dict, inputs: Inputs) -> Iterator[tuple[str, dict[str, str], Item]]:
     """Yield path, cells and file of each clip in a folder. If names are prompts, 'a red ball-3.mp4' is sample 3."""
-    items = list(_folder_items(name, model))
-    # A verdict has only the marks of samples, and the gate must know of entries that a release took for samples.
-    marks = {mark for place, item in items if _is_stray(place, item) for mark in item.read_as}
-    marks &= {ARRAY_FORMATS, NAMED_ARRAYS, NAMED_FILES, REPEATED_VIDEOS, LATENT_SHAPES, INPUT_IMAGES, "named_inputs"}
-    for place, item in items:
+    for place, item in _folder_items(name, model):
         if _is_stray(place, item) or inputs.is_input(place, item):
             continue
-        if lacking := marks.difference(item.read_as):
-            item = replace(item, read_as=(*item.read_as, *sorted(lacking)))
         prompt, sample = item.caption, ""
         numbered = re.fullmatch(r"(.+)-(\d{1,6})", prompt) if model["captions"] == "filename" else None
         if numbered:
@@ -347,17 +347,15 @@ def _folder_rows(name: str, model: dict, inputs: Inputs) -> Iterator[tuple[str, 
         yield item.path, dict.fromkeys(COLUMNS, "") | {"path": place, "prompt": prompt, "sample": sample}, item
 
 
-def digest_made(name: str, model: dict, named: bool = True) -> str:
+def digest_made(name: str, model: dict) -> str:
     """Digest of what is listed, and of the files' sizes and modification times if there are at most LISTED_FILES clips.
 
     Args:
         name: name of the model; model: its keys in the configuration.
-        named: whether the names count that the list gives the files.
     """
     digest, made = hashlib.sha256(), list_made(name, model)
     for one in made:
-        file = f"{one.file} " if named else ""
-        text = f"{one.item} {file}{one.prompt_id} {one.target} {one.seed} {one.noted}\n"
+        text = f"{one.item} {one.file} {one.prompt_id} {one.target} {one.seed} {one.noted}\n"
         if UNSPLIT_SHEETS in one.item.read_as:  # the answer depends on this mark, and the text of an item has none
             text += f"{UNSPLIT_SHEETS}\n"
         digest.update(text.encode("utf-8", "surrogateescape"))

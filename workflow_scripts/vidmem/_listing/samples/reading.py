@@ -34,7 +34,8 @@ def with_targets(made: Iterable[Made], corpus: pd.DataFrame, folder: Path) -> li
         VidmemError: a target that is no clip of the corpus.
     """
     found = []
-    for one in made:
+    for listed in made:
+        one = listed if listed.needs_target or listed.target in corpus.index else replace(listed, target="")
         if one.target and one.target not in corpus.index:
             hint = f"clip ids are in {folder}/*.clips.parquet; leave the column empty where unknown"
             raise VidmemError("a clip id of the corpus in target, or nothing", one.target, one.where, hint)

@@ -20,7 +20,7 @@ from torch import nn
 from torch.nn import functional
 
 from ..._base.seeding import torch_stream
-from ..._compat.saved_names import use_saved_name
+from .saved_names import use_saved_name
 
 
 class PatchAutoencoder(ModelMixin, ConfigMixin):

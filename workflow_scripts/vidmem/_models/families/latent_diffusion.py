@@ -22,9 +22,9 @@ from typing import Any
 import torch
 from diffusers import DDIMScheduler, LDMPipeline, UNet2DModel, VQModel
 
-from ..._compat.saved_names import use_saved_name
 from ...errors import VidmemError
 from .checkpoints import Renaming, Weights, filled, renamed
+from .saved_names import use_saved_name
 
 UNET, AVERAGED, AUTOENCODER = "model.diffusion_model.", "model_ema.", "first_stage_model."
 SCHEDULE = (

@@ -30,11 +30,11 @@ from diffusers.models.unets.unet_3d_condition import UNet3DConditionOutput
 from torch import nn
 from torch.nn import functional
 
-from ..._compat.saved_names import use_saved_name
 from ...errors import VidmemError
 from .checkpoints import AS_THEY_ARE, Renaming, Weights, filled, renamed
 from .latent_video import LatentVideoPipeline, base_parts
 from .reference import VideoOutput
+from .saved_names import use_saved_name
 
 BUCKETS, FARTHEST = 32, 32
 """Buckets of the bias for distances in time (half of them for each direction), and the distance from which on all distances

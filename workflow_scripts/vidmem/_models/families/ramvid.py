@@ -26,11 +26,11 @@ from diffusers.utils.torch_utils import randn_tensor
 from diffusers.video_processor import VideoProcessor
 from torch import nn
 
-from ..._compat.saved_names import use_saved_name
 from ...errors import VidmemError
 from ..networks.precision import computing_device
 from .checkpoints import AS_THEY_ARE, Weights, filled, renamed
 from .reference import VideoOutput
+from .saved_names import use_saved_name
 from .unet_ladder import Ladder, ResidualBlock
 
 

@@ -21,8 +21,8 @@ from typing import TYPE_CHECKING, Any
 
 from ..._base.plugins import FAMILY_GROUP
 from ..._base.registry import Registry
-from ..._compat.saved_names import SAVED_PACKAGE
 from ...errors import VidmemError
+from .saved_names import saved_name
 
 if TYPE_CHECKING:  # digests of code follow imports; without these lines they would miss the families
     from . import latent_diffusion, lavie, ramvid, reference, videocrafter  # noqa: F401
@@ -65,8 +65,8 @@ class ModelFamily:
         latent_axes: class name of a denoiser in `module` -> axes of its latents, such as bcthw.
         call: keys of a model in the configuration (steps, guidance, ...) as the official script has them. They are used unless
             the configuration states them.
-        saved_as: former full name of a module -> its name today. The index of a folder that was saved before a module moved has
-            the former name.
+        saved_as: further names that model_index.json of a saved pipeline may state -> the full name of the module that each
+            stands for. With it, saved pipelines still load after a module has moved.
     """
 
     name: str
@@ -167,23 +167,29 @@ def _one_of(known: Mapping[str, Any], wanted: str, key: str) -> Any:
     return known[wanted]
 
 
+def _saved_as(*names: str) -> dict[str, str]:
+    """The field `saved_as` for some modules of this package."""
+    return {saved_name(name): f"{__package__}.{name}" for name in names}
+
+
 register_family(
     ModelFamily(
         "lavie",
         "LaViePipeline",
-        f"{SAVED_PACKAGE}.lavie",
+        f"{__package__}.lavie",
         "lavie_from_official",
         {"base": Variant({"unet": 909.1e6} | PARTS_OF_STABLE_DIFFUSION_1)},
         based=True,
         latent_axes={"LaVieUNet": "bcthw"},
         call={"steps": 50, "guidance": 7.5},
+        saved_as=_saved_as("lavie"),
     )
 )
 register_family(
     ModelFamily(
         "videocrafter",
         "VideoCrafterPipeline",
-        f"{SAVED_PACKAGE}.videocrafter",
+        f"{__package__}.videocrafter",
         "videocrafter_from_official",
         {
             "v1-512": Variant({"unet": 1.1445e9} | PARTS_OF_STABLE_DIFFUSION_2),
@@ -204,13 +210,14 @@ register_family(
         times=1000,
         latent_axes={"VideoCrafterUNet": "bcthw"},
         call={"steps": 50, "guidance": 12.0},
+        saved_as=_saved_as("videocrafter"),
     )
 )
 register_family(
     ModelFamily(
         "ramvid",
         "RaMViDPipeline",
-        f"{SAVED_PACKAGE}.ramvid",
+        f"{__package__}.ramvid",
         "ramvid_from_official",
         {
             "ucf-101": Variant({"unet": 308.3e6}),
@@ -218,25 +225,27 @@ register_family(
             "bair": Variant({"unet": 235.1e6}, network={"residual_blocks": 2}),
         },
         latent_axes={"RaMViDUNet": "bcthw"},
+        saved_as=_saved_as("ramvid"),
     )
 )
 register_family(
     ModelFamily(
         "ldm",
         "LDMPipeline",
-        f"{SAVED_PACKAGE}.latent_diffusion",
+        f"{__package__}.latent_diffusion",
         "latent_diffusion_from_official",
         {
             "ema": Variant({"unet": 274.1e6, "vqvae": 55.32e6}, choice={"averaged": True}),
             "raw": Variant({"unet": 274.1e6, "vqvae": 55.32e6}, choice={"averaged": False}),
         },
+        saved_as=_saved_as("latent_diffusion"),
     )
 )
 register_family(  # pipelines of diffusers have its autoencoder, too
     ModelFamily(
         "reference",
         "UnconditionalVideoPipeline",
-        f"{SAVED_PACKAGE}.reference",
-        saved_as={f"{SAVED_PACKAGE}.autoencoder": f"{SAVED_PACKAGE}.autoencoder"},
+        f"{__package__}.reference",
+        saved_as=_saved_as("reference", "autoencoder"),
     )
 )

@@ -30,10 +30,10 @@ from diffusers.video_processor import VideoProcessor
 from tokenizers.pre_tokenizers import ByteLevel
 from transformers import CLIPTextConfig, CLIPTextModel, CLIPTokenizer
 
-from ..._compat.saved_names import use_saved_name
 from ..networks.precision import computing_device
 from .autoencoder import PatchAutoencoder
 from .deprecated import removed_pipeline
+from .saved_names import use_saved_name
 
 PROMPT_TOKENS = 32
 END_OF_WORD = "</w>"

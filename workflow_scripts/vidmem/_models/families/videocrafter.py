@@ -37,13 +37,13 @@ from diffusers.schedulers.scheduling_utils import SchedulerMixin
 from torch import nn
 from transformers import CLIPTextConfig
 
-from ..._compat.saved_names import use_saved_name
 from ...errors import VidmemError
 from .checkpoints import Renaming, Weights, fill, filled, renamed
 from .latent_diffusion import AUTOENCODER, SCHEDULE, UNET, autoencoder_renamings, under
 from .latent_video import LatentVideoPipeline, base_parts
 from .official_grid import check_steps
 from .reference import VideoOutput
+from .saved_names import use_saved_name
 from .unet_ladder import Ladder, ResidualBlock, time_layers
 
 FIRST_HEADS = 8

@@ -20,7 +20,7 @@ from ..._base.seeding import seed_of
 from ..._base.step_times import StepTimes, save_times
 from ..._base.store import ArrayWriter, load_array, save_array, save_json, save_table
 from ..._datasets.at_model_size import UNSHRUNK, leading_frames, sources_at
-from ..._datasets.clip_frames import Frames, sets_of
+from ..._datasets.clip_frames import Frames
 from ..._video.frames import fit_frames
 from ..._video.information import frame_information, why_empty
 from ..._video.resizing import has_aspect_of
@@ -64,7 +64,7 @@ def first_frames(
     Raises:
         VidmemError: a source is needed, and is gone or has changed.
     """
-    ((name, shards),) = sets_of(corpus).items()
+    ((name, shards),) = corpus.sets.items()
     clips = usable(shards.rows(prompts["target"]))
     known = set((clips[clips["count"] >= count] if count else clips)["clip_id"])
     prompts = prompts.copy()
@@ -168,10 +168,7 @@ def _save_part(path: Path, sample: Sample) -> None:
 
 
 def _digest(record: Mapping[str, Any]) -> str:
-    told = [record["guidance"], record["reason"]]
-    if "times" in record:  # releases up to 0.6.0 kept none
-        told.append(record["times"])
-    return hash_text(json.dumps(told, sort_keys=True))
+    return hash_text(json.dumps([record["guidance"], record["reason"], record["times"]], sort_keys=True))
 
 
 def _is_whole(path: Path) -> bool:
@@ -193,7 +190,7 @@ def _is_whole(path: Path) -> bool:
 def _load_part(path: Path, request: Request) -> Sample:
     record = json.loads(path.read_text(encoding="utf-8"))
     steps = [{name: np.asarray(value) for name, value in step.items()} for step in record["guidance"]]
-    times = StepTimes(*record["times"]) if record.get("times") else None
+    times = StepTimes(*record["times"]) if record["times"] else None
     return Sample(request, np.array(load_array(path.with_suffix(".npy"))), reason=record["reason"], guidance=steps, times=times)
 
 

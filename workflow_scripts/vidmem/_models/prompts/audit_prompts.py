@@ -71,8 +71,8 @@ def _best_targets_first(clips: pd.DataFrame) -> pd.DataFrame:
 
 
 def _is_lost(clips: pd.DataFrame) -> np.ndarray:
-    """Whether each clip cannot be used, bool [n]. Programs for releases may give a table without statuses."""
-    return ~is_usable(clips).to_numpy() if "status" in clips else np.zeros(len(clips), bool)
+    """Whether each clip cannot be used, bool [n]."""
+    return ~is_usable(clips).to_numpy()
 
 
 def _best(clips: pd.DataFrame, limit: int, ranks: pd.Series | None) -> pd.DataFrame:

@@ -46,14 +46,7 @@ def ranks_by_duplicates(signals: Iterable[pd.DataFrame]) -> pd.Series:
     Args:
         signals: parts of a table of static_signals.
     """
-    parts = []
-    column = MOST_DUPLICATES
-    for part in signals:
-        if column not in part:
-            LOGGER.warning("Signals of a release know one video of each caption. --forcerun cluster_corpus counts all.")
-            column = "n_near_duplicate_clips"
-        parts.append(_by_caption(part["prompt"], -part[column].fillna(0)))
-    ranks = _joined(parts)
+    ranks = _joined([_by_caption(part["prompt"], -part[MOST_DUPLICATES].fillna(0)) for part in signals])
     LOGGER.info("%d of %d captions have a video with near-duplicates", (ranks < 0).sum(), len(ranks))
     return ranks
 

@@ -231,7 +231,7 @@ def _prompt_row(
     status, reason = ("ok", "") if prompt.strip() else ("skipped", f"no prompt: {fault}" if fault else "empty prompt")
     if status == "ok" and state == "gone":
         reason = layout.note or "the list says its target is gone"
-    # Releases read such a list without its addresses. Another id would be another seed, and its samples would be made again.
+    # An address is no part of the id. Another id would be another seed, and stored samples would be made again.
     identifying = "" if layout.has_addresses else cells["target"]
     return cells | {
         "prompt_id": _identity(prompt or cells["prompt"], identifying, repeats),

@@ -86,7 +86,7 @@ class DiffusionTrainer:
         """Digest of the data and of the plan without its number of steps: a run may be prolonged, but not changed."""
         from dataclasses import asdict
 
-        # Without a shift the digest is that of the checkpoints of releases.
+        # Stored checkpoints name the shift only if there is one.
         left_out = ("steps", "checkpoint_every", "exports", *["time_shift"] * (self.plan.time_shift == 1))
         plan = {name: value for name, value in asdict(self.plan).items() if name not in left_out}
         data = self.data

@@ -57,8 +57,6 @@ STATE = Layout(
         "decoded/": "[Frames that the jobs share](cache.md#frames). The folder is deleted when the run has succeeded.",
         "collection/<model>-<digits>.parquet": "What dataset inference has measured for each clip. It may be deleted.",
         "follow/, followed.json": "Working files of `--follow`, and the list of its outputs, which the workflow makes again.",
-        "data/protocol.json": "For the video paper's configurations: whether an earlier release began the run. Such a run "
-        "keeps its prompts, models and searches.",
         "corpora/<corpus>.<source>.json": "The pinned revision of a repository, and all required files with their listed "
         "sizes.",
         "models/<model>.json": "The path, the revision and the SHA-256 of every file of a model.",

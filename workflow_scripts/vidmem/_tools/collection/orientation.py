@@ -42,10 +42,6 @@ class AskedModel(Protocol):
     def predict(self, noisy: torch.Tensor, times: torch.Tensor, text: Any) -> torch.Tensor: ...
 
 
-CALLS = 2 * (1 + len(NOISE))
-"""Calls of the network for a clip."""
-
-
 @torch.no_grad()
 def upright_evidence(model: AskedModel, clips: np.ndarray, captions: Sequence[str]) -> np.ndarray:
     """Evidence that a model was trained on each clip, float64 [N]; higher is more, and around 0 is none.

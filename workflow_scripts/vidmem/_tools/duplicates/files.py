@@ -18,7 +18,6 @@ from ..._base.clip_table import is_usable
 from ..._base.reasons import Code, is_mainly
 from ..._base.store import load_csv, load_tables, save_csv, save_json, save_text
 from ..._base.text import some
-from ..._compat.reason_codes import with_item_codes, with_pair_codes
 from ..._config.first_pass import stored_preset
 from ..._datasets.items.item import Item
 from ..._datasets.items.roles import SIDE_FILES
@@ -101,8 +100,7 @@ def load_duplicates(root: Path) -> Tables:
                 table[column] = table[column] == "True"
         return table
 
-    items, pairs, captions = map(load, TABLE_FILES)
-    return Tables(with_item_codes(items), with_pair_codes(pairs), captions)
+    return Tables(*map(load, TABLE_FILES))
 
 
 def listed_items(config: Mapping[str, Any]) -> dict[str, tuple[dict, Item]]:

@@ -11,7 +11,6 @@ import numpy as np
 import pandas as pd
 
 from ..._audit.report.corpus_counts import counts_of
-from ..._audit.report.exhibits.best_matches import frames_around
 from ..._audit.report.exhibits.playable_clips import side_by_side, write_mp4
 from ..._audit.report.exhibits.run import Run
 from ..._audit.report.match_rows import training_file
@@ -225,7 +224,7 @@ def rows_to_show(
     chosen = scored.drop_duplicates(["role", "where", "kind"]).to_dict("records")
     for row in chosen:
         window, fps = window_of(row["window"])
-        clip, first = frames_around(frames, row["set"], row["clip_id"], row["clip_frame"], fitted=True)
+        clip, first = frames.around(row["set"], row["clip_id"], row["clip_frame"], fitted=True)
         row["backwards"] = runs_backwards(row)
         if row["backwards"]:
             clip = clip[::-1]
@@ -244,7 +243,7 @@ def pair_video(window: np.ndarray, clip: np.ndarray, row: Mapping, fps: float) -
 
 
 def with_flags(rows: Sequence[Mapping]) -> list[dict[str, Any]]:
-    """Rows of found_rows for the page, which calls their released column `verdict` `flagged`."""
+    """Rows of found_rows for the page, which calls their column `verdict` `flagged`."""
     return [{**row, "flagged": row["verdict"]} for row in rows]
 
 

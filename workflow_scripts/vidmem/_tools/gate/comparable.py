@@ -1,14 +1,14 @@
 """Check that two verdicts can be compared: they must measure the same thing, on the same data and prompts.
 
 Special cases:
-    * The gate refuses if the training data, a stated threshold, a metric or another part of the definition differs. It only
-      warns if the new audit reads files that the older one could not, and the dataset is no larger.
+    * The gate refuses if the training data, the descriptors, a stated threshold, a metric or another part of the definition
+      differs. If the method has changed, so may have the defaults. Of a definition, only stated thresholds and the metric of
+      content must then agree.
     * It refuses if less than `gate.common` of the larger audit's prompts are in both, or if the older audit fails the rule
       `missing`. It also refuses a verdict of a later version of vidmem.
     * A refusal has the exit status 1 with a configuration, and 2 between two verdicts. Between two verdicts, samples without
       prompts may differ in name and number.
-    * Calibrated thresholds, training sources, coverage, the first pass and the weights of SSCD may differ. The gate names the
-      difference, and counts at the higher threshold where it knows the scores.
+    * Calibrated thresholds may differ. The gate counts at the higher one where it knows the scores.
     * Models are paired by name, unless each verdict has exactly one. Only the limits apply to a new model without a
       counterpart. If there are several models and no names agree, the gate refuses.
 """
@@ -20,26 +20,12 @@ from typing import Any
 
 from ..._audit.report.phrases import part_of, searched_share, things
 from ..._base.text import on_one_line, percent
-from ..._compat.older_audits import (
-    first_pass_note,
-    has_named_prompts,
-    may_differ,
-    version_note,
-    with_excluded_side_files,
-    with_lost_clips,
-    with_other_coverage,
-    with_other_motion,
-    with_other_reading,
-    with_other_sources,
-    with_other_thresholds,
-    with_other_weights,
-)
-from ..._compat.older_protocol import with_other_protocol
 from ..._metrics.registry import KINDS, REGIONS
-from ..._records.compared import ComparedModel, ComparedVerdict
 from ..._records.coverage import SearchedPart
 from ..._records.values import Kind
+from ..._records.verdict import ModelVerdict, Verdict
 from ...errors import VidmemError
+from .differences import ON_GPU, coverage_modes, has_other_method, has_same_samples, networks_of
 from .limits import why_incomplete
 from .rows import NAMED
 from .same_corpus import check_corpus
@@ -48,9 +34,11 @@ IMPLIED: dict[str, Any] = {"filter.per_frame": False, "search": "corpus"}
 """Settings that a definition leaves out if they have these values."""
 NO_SETTINGS = ("uncalibrated.reason", "uncalibrated.reason_code")
 """Keys of a definition that only explain it."""
+CALIBRATED = {"threshold", "uncalibrated.n", "uncalibrated.needs"}
+"""Keys of a calibrated definition that follow from the items that were read. Nobody has chosen them."""
 
 
-def paired_models(now: ComparedVerdict, before: ComparedVerdict) -> dict[str, str]:
+def paired_models(now: Verdict, before: Verdict) -> dict[str, str]:
     """Models that are compared: name now -> name before. Models of one name; or the only model of each verdict.
 
     Raises:
@@ -65,54 +53,47 @@ def paired_models(now: ComparedVerdict, before: ComparedVerdict) -> dict[str, st
     raise VidmemError("a model of the same name in both verdicts", f"{mine} and {theirs}", "against", "name them alike")
 
 
-def with_other_samples(now: ComparedVerdict, before: ComparedVerdict) -> ComparedVerdict:
-    """The older verdict, with leave for samples without prompts to have other names. Their rates are then compared unpaired."""
-    models = dict(before["models"])
-    for mine, theirs in paired_models(now, before).items():
-        one, other = now["models"][mine], models[theirs]
-        if not one["prompted"] and not other["prompted"] and names_prompts(one, other) and one["prompts"] != other["prompts"]:
-            models[theirs] = other | {"other_samples": "the audits have different samples, so these are not paired"}
-    return {**before, "models": models}
-
-
-def check_comparable(now: ComparedVerdict, before: ComparedVerdict, share: float) -> None:
-    """Check that two verdicts say the same thing of different models.
+def check_comparable(now: Verdict, before: Verdict, share: float, any_samples: bool = False) -> str:
+    """Check that two verdicts say the same thing of different models. Return a note if their corpus cannot be verified.
 
     Args:
         share: smallest share of the prompts that must be in both, of those of the audit that has more, 0 to 1.
+        any_samples: whether samples without prompts may differ in name and number.
 
     Raises:
-        VidmemError: another corpus, other thresholds, metrics or prompts, or an older audit that saw too little.
+        VidmemError: another corpus, other descriptors, thresholds, metrics or prompts, or an older audit that saw too little.
     """
-    for mine, theirs in paired_models(now, before).items():
-        _check_parts(now["models"][mine], before["models"][theirs])
-    before = as_compared(now, before)[0]
-    for mine, theirs in paired_models(now, before).items():
-        one, other = now["models"][mine], before["models"][theirs]
-        _check_definitions(mine, one, other)
-        _check_prompts(mine, one, other, share)
-        _check_tries(mine, one, other)
+    pairs = paired_models(now, before)
+    models = [(now["models"][mine], before["models"][theirs]) for mine, theirs in pairs.items()]
+    for one, other in models:
+        _check_parts(one, other)
+    note = check_corpus(now, before, models)
+    _check_descriptors(now, before)
+    for (mine, theirs), (one, other) in zip(pairs.items(), models, strict=True):
+        for kind in shared_kinds(one, other):
+            _check_definition(mine, one, other, kind, _may_differ(now, before, one, other, kind))
+        if not has_other_samples(now, before, one, other, any_samples):
+            _check_prompts(mine, one, other, share)
+            _check_tries(mine, one, other)
         if lacking := why_incomplete(before, other):
             where = f"against: model {on_one_line(theirs)}"
             raise VidmemError("an older verdict of a whole audit", "; ".join(lacking), where, "audit the older model again")
+    return note
 
 
-def as_compared(now: ComparedVerdict, before: ComparedVerdict) -> tuple[ComparedVerdict, list[str]]:
-    """The older verdict with leave to differ where vidmem has changed since, and notes on that. Errors: see check_corpus."""
-    before, read = with_other_reading(now, before)
-    before, lost = with_lost_clips(now, before)
-    before, excluded = with_excluded_side_files(now, before)
-    before, covered = with_other_coverage(now, before)
-    before, weights = with_other_weights(now, before)
-    before, sources = with_other_sources(now, before)
-    models = [(now["models"][mine], before["models"][theirs]) for mine, theirs in paired_models(now, before).items()]
-    corpus = "" if "of_any_corpus" in before else check_corpus(now, before, models)
-    notes = [read, lost, excluded, covered, corpus, weights, first_pass_note(now, before), version_note(now, before), sources]
-    before = with_other_protocol(now, before, paired_models(now, before))
-    return with_other_motion(now, with_other_thresholds(before)), notes
+def has_other_samples(now: Verdict, before: Verdict, one: ModelVerdict, other: ModelVerdict, any_samples: bool) -> bool:
+    """Whether a model of each audit has other ids of prompts, and may have. Their rates are then compared unpaired.
+
+    Another method may find prompts in the files of samples where there were none, and so give the same samples other ids.
+    """
+    if not names_prompts(one, other) or one["prompts"] == other["prompts"]:
+        return False
+    if has_other_method(now, before) and (has_same_samples(one, other) or (one["prompted"] and not other["prompted"])):
+        return True
+    return any_samples and not one["prompted"] and not other["prompted"]
 
 
-def shared_kinds(one: ComparedModel, other: ComparedModel) -> list[Kind]:
+def shared_kinds(one: ModelVerdict, other: ModelVerdict) -> list[Kind]:
     """The verdicts that both models have: on content and motion always, on parts of the picture where both audits looked."""
     return [*KINDS, REGIONS] if REGIONS in one and REGIONS in other else [*KINDS]
 
@@ -125,21 +106,43 @@ def _settings(definition: Mapping[str, Any], start: str = "") -> dict[str, Any]:
     return {name: value for name, value in found.items() if name not in NO_SETTINGS}
 
 
-def unlike_settings(one: ComparedModel, other: ComparedModel, kind: Kind) -> str:
-    """The settings in which two definitions differ because one audit is of an earlier version."""
+def _unlike_keys(one: ModelVerdict, other: ModelVerdict, kind: Kind) -> dict[str, tuple[Any, Any]]:
+    """The settings in which two definitions differ, with their values; None for one that a definition lacks."""
     mine, theirs = (IMPLIED | _settings(model[kind]["definition"]) for model in (one, other))
-    names = {key for key in (*mine.keys() ^ theirs.keys(), *_defaults(one, other, kind)) if mine.get(key) != theirs.get(key)}
-    if "wofs_k" not in (mine.get("metric"), theirs.get("metric")):
-        names = {name for name in names if not name.startswith("background.")}  # no other metric has one
-    return f"measured in another way: {', '.join(sorted({name.partition('.')[0] for name in names}))}" if names else ""
+    return {key: (mine.get(key), theirs.get(key)) for key in sorted(mine | theirs) if mine.get(key) != theirs.get(key)}
 
 
-def _defaults(one: ComparedModel, other: ComparedModel, kind: Kind) -> list[str]:
-    """Settings that may differ because their defaults did."""
-    return [*may_differ(one[kind]), *may_differ(other[kind])]
+def unlike_settings(one: ModelVerdict, other: ModelVerdict, kind: Kind) -> str:
+    """A note on the settings in which two comparable definitions differ; '' for none."""
+    names = {key.partition(".")[0] for key in _unlike_keys(one, other, kind)}
+    if all(model[kind]["definition"].get("metric") != "wofs_k" for model in (one, other)):
+        names.discard("background")  # no other metric has one
+    return f"measured in another way: {', '.join(sorted(names))}" if names else ""
 
 
-def _check_parts(now: ComparedModel, before: ComparedModel) -> None:
+def _may_differ(now: Verdict, before: Verdict, one: ModelVerdict, other: ModelVerdict, kind: Kind) -> set[str]:
+    """The settings of a kind in which a model of each audit may differ, although both state them."""
+    unlike = {*_unlike_keys(one, other, kind)}
+    if has_other_method(now, before):
+        is_stated = not _is_calibrated(one, kind) and not _is_calibrated(other, kind) and "metric" not in unlike
+        return unlike - {"threshold" if is_stated else "", "metric" if kind == "content" else ""}
+    follows_coverage = kind == "motion" and coverage_modes(now) != coverage_modes(before)
+    return (CALIBRATED if _is_calibrated(other, kind) else set()) | ({"metric"} if follows_coverage else set())
+
+
+def _is_calibrated(model: ModelVerdict, kind: Kind) -> bool:
+    return bool(model[kind]["definition"].keys() & {"false_positive_rate", "uncalibrated"})
+
+
+def _check_descriptors(now: Verdict, before: Verdict) -> None:
+    """Check that both audits had one preset of SSCD, because the scores of two presets do not compare."""
+    mine, theirs = (sorted({preset.removesuffix(ON_GPU) for preset in networks_of(verdict)}) for verdict in (now, before))
+    if mine and theirs and {*mine}.isdisjoint(theirs):
+        got = on_one_line(f"{', '.join(mine)} and {', '.join(theirs)}")
+        raise VidmemError("the same descriptors in both audits", got, "against: descriptors.preset", "use one configuration")
+
+
+def _check_parts(now: ModelVerdict, before: ModelVerdict) -> None:
     """Check that both audits stated the same part of the training data, because a smaller one shows fewer copies."""
     mine, theirs = part_of(now), part_of(before)
     if (mine and mine["sources"]) != (theirs and theirs["sources"]):
@@ -155,41 +158,38 @@ def _part_in_words(part: SearchedPart | None) -> str:
     return f"{searched_share(part)} with seed {', '.join(map(str, seeds))}" if seeds else searched_share(part)
 
 
-def _check_definitions(name: str, now: ComparedModel, before: ComparedModel) -> None:
-    """Check that both audits call the same thing memorised, by all settings that both versions had."""
-    for kind in shared_kinds(now, before):
-        mine, theirs = (IMPLIED | _settings(model[kind]["definition"]) for model in (now, before))
-        for key in sorted(mine.keys() & theirs.keys()):
-            values = [mine[key], theirs[key]]
-            if values[0] != values[1] and key not in _defaults(now, before, kind):
-                got, where = f"{values[0]} and {values[1]}", f"against: {kind}.{key} of model {name}"
-                raise VidmemError(
-                    "one definition of memorization", on_one_line(got), on_one_line(where), "use one configuration"
-                )
+def _check_definition(name: str, now: ModelVerdict, before: ModelVerdict, kind: Kind, may_differ: set[str]) -> None:
+    """Check that both audits call the same thing memorized, by all settings that both state."""
+    mine, theirs = (IMPLIED | _settings(model[kind]["definition"]) for model in (now, before))
+    for key in sorted((mine.keys() & theirs.keys()) - may_differ):
+        if mine[key] != theirs[key]:
+            got, where = f"{mine[key]} and {theirs[key]}", f"against: {kind}.{key} of model {name}"
+            raise VidmemError("one definition of memorization", on_one_line(got), on_one_line(where), "use one configuration")
 
 
-def _check_tries(name: str, now: ComparedModel, before: ComparedModel) -> None:
-    """Check that prompts had as many tries in both audits, because more clips replay more. Old verdicts may not say it."""
+def _check_tries(name: str, now: ModelVerdict, before: ModelVerdict) -> None:
+    """Check that prompts had as many tries in both audits, because more clips replay more.
+
+    Where the names of samples tell their prompts, nobody has chosen that number. The gate then compares the rates of samples.
+    """
     for kind in KINDS:
         mine, theirs = (model[kind].get("tries") for model in (now, before))
-        if mine and theirs and mine != theirs and not has_named_prompts(now):
+        if mine and theirs and mine != theirs and "named_prompts" not in now.get("read_as", {}).get("generated", ()):
             where = f"against: model {on_one_line(name)}"
             raise VidmemError(
                 "as many samples per prompt in both audits", f"{mine} and {theirs}", where, "use the same samples"
             )
 
 
-def _check_prompts(name: str, now: ComparedModel, before: ComparedModel, share: float) -> None:
+def _check_prompts(name: str, now: ModelVerdict, before: ModelVerdict, share: float) -> None:
     """Check that most prompts are in both audits, because the shares that are compared are of these prompts.
 
     If an audit does not name its prompts, their numbers are compared.
     """
-    if "other_samples" in before:
-        return
     known = names_prompts(now, before)
     mine, theirs = (set(model["prompts"] if known else map(str, range(model["n_prompts"]))) for model in (now, before))
     common, most = mine & theirs, max(len(mine), len(theirs))
-    if (common and len(common) / most >= share) or ("read_otherwise" in before and not known) or "other_prompts" in before:
+    if common and len(common) / most >= share:
         return
     named = {"new only": sorted(mine - theirs), "old only": sorted(theirs - mine)}
     some = [f"{side}: {on_one_line(', '.join(ids[:NAMED]))}" for side, ids in named.items() if ids and known]
@@ -198,6 +198,6 @@ def _check_prompts(name: str, now: ComparedModel, before: ComparedModel, share: 
     raise VidmemError(f"{percent(share)} of the {counted} in both audits", got, f"against: {counted} of model {name}", hint)
 
 
-def names_prompts(one: ComparedModel, other: ComparedModel) -> bool:
+def names_prompts(one: ModelVerdict, other: ModelVerdict) -> bool:
     """Whether both audits say which prompts they had, so that these can be paired."""
-    return one["prompts"] is not None and other["prompts"] is not None and "other_samples" not in other
+    return one["prompts"] is not None and other["prompts"] is not None

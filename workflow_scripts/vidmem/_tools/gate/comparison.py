@@ -15,8 +15,8 @@ Special cases:
     * A sample whose frames could not be read for verification counts as a new copy. Matches that a template explains, such as
       a watermark, count in neither audit.
     * Against a verdict without verification, the gate only compares rates, and says so.
-    * If a rule of vidmem has changed between the audits, the gate names it. Unchanged samples then pass, even if more of them
-      count as copies.
+    * Unchanged samples pass if only the method, the weights, the first pass or the training sources differ, even if more of
+      them count as copies.
 """
 
 from __future__ import annotations
@@ -34,29 +34,19 @@ from ..._audit.report.phrases import things
 from ..._base.reasons import Code
 from ..._base.statistics import Interval, mcnemar, share_interval
 from ..._base.text import on_one_line, percent
-from ..._compat.formats import KNOWN
-from ..._compat.older_audits import (
-    exposed_before,
-    has_named_prompts,
-    has_other_motion_scale,
-    is_only_judged_otherwise,
-    rule_note,
-    why_judged_otherwise,
-    why_unverified,
-)
-from ..._compat.older_protocol import cells_for_other_prompts, is_released_model
-from ..._metrics.registry import REGIONS
-from ..._records.answer import VerifiedCopies
-from ..._records.compared import ComparedModel, ComparedVerdict
+from ..._metrics.registry import KINDS, REGIONS
+from ..._records.answer import ExposedSource, VerifiedCopies
 from ..._records.values import Kind
-from .comparable import as_compared, check_comparable, names_prompts, paired_models, shared_kinds, unlike_settings
+from ..._records.verdict import ModelVerdict, Verdict
+from .comparable import check_comparable, has_other_samples, names_prompts, paired_models, shared_kinds, unlike_settings
+from .differences import has_other_method, is_only_measured_otherwise, notes_on_differences, sources_note
 from .limits import LIMITS
 from .rows import NOT_DEFINED, TOO_FEW, gate_row
 
 NUMBERS = ("no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine")
 """Numbers in words, from 0."""
-FORMAT = KNOWN["verdict"]
-"""Number of the layout of a verdict."""
+UNCHANGED = "the samples begin alike and last as long, so they pass as unchanged"
+UNVERIFIED = "one verdict has no verification, so rates are compared, and newly copied training items are not"
 
 
 def paired_difference(new: int, gone: int, total: int, level: float) -> Interval:
@@ -78,7 +68,9 @@ def paired_difference(new: int, gone: int, total: int, level: float) -> Interval
     return Interval((new - gone) / total, middle - width, middle + width)
 
 
-def compare_verdicts(now: ComparedVerdict, before: ComparedVerdict, section: Mapping[str, Any], level: float) -> Iterator[dict]:
+def compare_verdicts(
+    now: Verdict, before: Verdict, section: Mapping[str, Any], level: float, any_samples: bool = False
+) -> Iterator[dict]:
     """Rows of the gate for two verdicts: a model fails if it replays more, beyond chance, by more than the margin.
 
     It also fails if the prompts are too few to tell, unless `too_few` is pass or there is a limit on the same kind.
@@ -86,82 +78,95 @@ def compare_verdicts(now: ComparedVerdict, before: ComparedVerdict, section: Map
     Args:
         section: section `gate` of the configuration. Without `too_few` and `limits` it has their defaults.
         level: confidence level; a difference is beyond chance if its p value (McNemar) is below 1 - level.
+        any_samples: whether samples without prompts may differ in name and number.
 
     Yields:
         A row of COLUMNS for each model and kind; see check_comparable for errors. A model that only one verdict has
-        gets one row, which fails if the new verdict lacks it, unless vidmem has retired it.
+        gets one row, which fails if the new verdict lacks it.
     """
-    check_comparable(now, before, section["common"])
-    before, differences = as_compared(now, before)
+    differences = [check_comparable(now, before, section["common"], any_samples), *notes_on_differences(now, before)]
     pairs = paired_models(now, before)
     for mine, theirs in pairs.items():
-        one, other = now["models"][mine], before["models"][theirs]
+        is_paired = not has_other_samples(now, before, now["models"][mine], before["models"][theirs], any_samples)
+        is_unchanged = is_only_measured_otherwise(now, before, now["models"][mine], before["models"][theirs])
+        one, other = _on_equal_terms(now, before, mine, theirs)
         named = "" if mine == theirs else f"compared with model {on_one_line(theirs)}"
-        judged = "; ".join(filter(None, (rule_note(one, other), why_judged_otherwise(one, other))))
-        excused: dict[str, Any] = {"passes": True} if is_only_judged_otherwise(one, other) else {}
         for kind in shared_kinds(one, other):
-            cells = _compared(one, other, kind, section, level, now["answer"]["margin"]) | excused
-            if kind == "motion" and "other_motion" in other:
-                cells |= _by_other_motion(cells, one, other)
-            unverified = why_unverified(one, other) if kind == "content" else ""
-            note = "; ".join(filter(None, (cells["note"], other.get("other_prompts"), named, *differences, unverified, judged)))
-            yield gate_row(mine, one, kind=kind, rule="against", **cells | {"note": note})
+            cells = _compared(one, other, kind, section, level, now["answer"]["margin"], is_paired)
+            is_unverified = kind == "content" and ("verified" in one[kind]) != ("verified" in other[kind])
+            cells = _with_notes(cells, named, *differences, UNVERIFIED * is_unverified)
+            yield gate_row(mine, one, kind=kind, rule="against", **_excused(cells, is_unchanged))
         if cells := _new_copies(one, other, section.get("new_copies", 0)):
-            cells |= cells_for_other_prompts(cells, one, other)
-            cells |= {"note": "; ".join(filter(None, (cells["note"], judged)))}
-            cells |= {} if "untested" in one["content"]["verified"] else excused
-            yield gate_row(mine, one, kind="content", rule="new_copies", **cells)
+            is_tested = "untested" not in one["content"]["verified"]
+            yield gate_row(mine, one, kind="content", rule="new_copies", **_excused(cells, is_unchanged and is_tested))
         if "new_sources" in section:
-            cells = _new_sources(one, other, section["new_sources"]) | excused
-            cells |= cells_for_other_prompts(cells, one, other)
-            cells |= {"note": "; ".join(filter(None, (cells["note"], judged)))}
-            yield gate_row(mine, one, kind="content", rule="new_sources", **cells)
+            cells = _new_sources(one, other, section["new_sources"])
+            yield gate_row(mine, one, kind="content", rule="new_sources", **_excused(cells, is_unchanged))
         if (REGIONS in one) != (REGIONS in other):
             yield gate_row(mine, one, kind=REGIONS, rule="against", passes=True, note=f"{NOT_DEFINED} in one of the verdicts")
     for name in [name for name in now["models"] if name not in pairs]:
         yield gate_row(name, now["models"][name], rule="against", passes=True, note="new, compared with nothing")
     for name in [name for name in before["models"] if name not in pairs.values()]:
-        gone = before["models"][name]
-        note = gone.get("retired", "is not in the new verdict")
-        yield gate_row(name, gone, rule="against", passes="retired" in gone, note=note)
+        yield gate_row(name, before["models"][name], rule="against", passes=False, note="is not in the new verdict")
 
 
-def _by_other_motion(cells: Mapping[str, Any], now: ComparedModel, before: ComparedModel) -> dict[str, Any]:
-    """The cells that change in a row on motion if vidmem now scores it otherwise. Another model still fails by a rise."""
-    is_unchanged = not cells["passes"] and is_released_model(now, before)
-    is_undefined = None in (now["motion"]["share"], before["motion"]["share"])  # one of the filters may leave no score
-    notes = (cells["note"], before["other_motion"], "the model is unchanged, so it passes" if is_unchanged else "")
-    return {"passes": cells["passes"] or is_unchanged or is_undefined, "note": "; ".join(filter(None, notes))}
+def _with_notes(cells: Mapping[str, Any], *notes: str) -> dict[str, Any]:
+    return {**cells, "note": "; ".join(filter(None, (cells["note"], *notes)))}
+
+
+def _excused(cells: dict[str, Any], is_unchanged: bool) -> dict[str, Any]:
+    """The cells of a row, which passes if the samples are unchanged."""
+    return _with_notes(cells, UNCHANGED) | {"passes": True} if is_unchanged else cells
+
+
+def _on_equal_terms(now: Verdict, before: Verdict, mine: str, theirs: str) -> tuple[ModelVerdict, ModelVerdict]:
+    """A model of each audit, with the prompts that both would flag."""
+    one, other = _without_templates(now["models"][mine], _with_valid_baseline(now, before, theirs))
+    if not has_other_method(now, before):  # else the scores may have another scale, and a higher threshold would hide a rise
+        for kind in shared_kinds(one, other):
+            one, other = _at_threshold_of(one, other, kind), _at_threshold_of(other, one, kind)
+    if _has_calibrated_margins(one) and _has_calibrated_margins(other):
+        return _with_memorized(one), _with_memorized(other)
+    return one, other
+
+
+def _with_valid_baseline(now: Verdict, before: Verdict, name: str) -> ModelVerdict:
+    """A model of the older audit, without a baseline of other training sources, which says nothing of the new audit."""
+    model = before["models"][name].copy()
+    for kind in KINDS if sources_note(now, before) else ():
+        model[kind] = model[kind] | {"held_out": None, "per_sample": None}
+    return model
 
 
 def _compared(
-    one: ComparedModel, other: ComparedModel, kind: Kind, section: Mapping[str, Any], level: float, notable: float
+    one: ModelVerdict,
+    other: ModelVerdict,
+    kind: Kind,
+    section: Mapping[str, Any],
+    level: float,
+    notable: float,
+    is_paired: bool,
 ) -> dict:
     """Cells of a row for a model now and before, see _paired and _unpaired.
 
     Args:
         notable: a rise of the share that an audit must be able to rule out, 0 to 1.
+        is_paired: False if the audits have different samples.
     """
     missing = {key: sum(model[key]["share"] is None for model in (one, other)) for key in shared_kinds(one, other)}
     if missing[kind] == 2 and not all(missing.values()):  # no model of images has motion; that must not hold it back for ever
         return {"passes": True, "note": f"{NOT_DEFINED} in either verdict"}
-    if "read_otherwise" in other and other[kind]["share"] is None and not missing["content"]:  # its videos were images
-        return {"passes": True, "note": f"{NOT_DEFINED} in the older verdict"}
     if missing[kind]:
         return {"passes": False, "note": NOT_DEFINED}
-    if "other_prompts" in other and one["prompted"] and {*one["prompts"]}.isdisjoint(other["prompts"] or ()):
-        return {"passes": True, "note": "not checked: no prompt is known to be in both audits, so audit the older model again"}
-    if kind == "content":
-        one, other = _without_templates(one, other)
-    if kind != "motion" or not has_other_motion_scale(one, other):
-        one, other = _at_threshold_of(one, other, kind), _at_threshold_of(other, one, kind)
-    if kind == "content" and _has_calibrated_margins(one) and _has_calibrated_margins(other):
-        one, other = _with_memorized(one), _with_memorized(other)
-    if has_named_prompts(one) and one[kind].get("tries") != other[kind].get("tries"):
+    tries = {model[kind].get("tries") for model in (one, other)} - {None}
+    if len(tries) > 1:
         cells = _unpaired(_by_samples(one, kind), _by_samples(other, kind), kind, level)
         cells["note"] = "the audits group their samples differently, so the rates of samples are compared"
+    elif is_paired and names_prompts(one, other):
+        cells = _paired(one, other, kind, level)
     else:
-        cells = (_paired if names_prompts(one, other) else _unpaired)(one, other, kind, level)
+        why = f"one verdict does not name its {things(one)}" if is_paired else "the audits have different samples"
+        cells = _unpaired(one, other, kind, level) | {"note": f"{why}, so these are not paired"}
     rises, clear = cells["difference"] > section["margin"], cells["p"] < 1 - level
     unsure = rises and not clear and cells["high"] > notable
     limited = kind in {LIMITS[limit][0] for limit in section.get("limits", ())}  # then the limit decides
@@ -170,7 +175,6 @@ def _compared(
     is_undecided = unsure
     if kind == "content" and _is_narrow(one) and "verified" in other["content"]:
         holds, told = _more_copies(one, other, section["margin"], level)
-        holds = holds and not ("other_prompts" in other and is_released_model(one, other))  # it counts all prompts
         is_undecided = False
     elif blind := _why_blind(one, other, kind, notable):
         holds, told, is_undecided = True, blind, False
@@ -179,26 +183,26 @@ def _compared(
     return cells | {"allowed": section["margin"], "passes": not holds, "note": note, "reason_code": code}
 
 
-def _low_recall_note(model: ComparedModel, kind: Kind) -> str:
+def _low_recall_note(model: ModelVerdict, kind: Kind) -> str:
     """A warning if the search misses most edited copies; else ''. It fails no model, which could do nothing about it."""
     recall = Recall.stated_in(model[kind])
     return f"the search finds only {recall.found} of {recall.n} edited copies, so it may miss a rise" if recall.is_low else ""
 
 
-def _by_samples(model: ComparedModel, kind: Kind) -> ComparedModel:
+def _by_samples(model: ModelVerdict, kind: Kind) -> ModelVerdict:
     """A model with each sample as a prompt of its own."""
     rate = model[kind].get("per_sample")
     return _with_share(model | {"n_prompts": rate["n"]}, kind, rate["rate"]) if rate else model
 
 
-def _with_share(model: ComparedModel, kind: Kind, share: float) -> ComparedModel:
+def _with_share(model: ModelVerdict, kind: Kind, share: float) -> ModelVerdict:
     """A copy of a model with another rate by score."""
     changed = model.copy()
     changed[kind] = model[kind] | {"share": share}
     return changed
 
 
-def _at_threshold_of(model: ComparedModel, other: ComparedModel, kind: Kind) -> ComparedModel:
+def _at_threshold_of(model: ModelVerdict, other: ModelVerdict, kind: Kind) -> ModelVerdict:
     """A model without the prompts that only its lower calibrated threshold flags. They would count as a rise."""
     mine, theirs = model[kind]["definition"], other[kind]["definition"]
     scores = model.get("replayed_scores", {}).get(kind)
@@ -209,27 +213,27 @@ def _at_threshold_of(model: ComparedModel, other: ComparedModel, kind: Kind) -> 
     return _with_share(model | {"replayed": model["replayed"] | {kind: kept}}, kind, len(kept) / model["n_prompts"])
 
 
-def _has_calibrated_margins(model: ComparedModel) -> bool:
+def _has_calibrated_margins(model: ModelVerdict) -> bool:
     content = model["content"]
     return (
         bool(model["replayed"]) and "false_positive_rate" in content["definition"] and "prompts" in content.get("memorized", ())
     )
 
 
-def _with_memorized(model: ComparedModel) -> ComparedModel:
+def _with_memorized(model: ModelVerdict) -> ModelVerdict:
     """Count the prompts with memorized samples, too. Look-alikes in a large corpus raise the threshold above many of them."""
     flagged = sorted({*model["replayed"]["content"], *model["content"]["memorized"]["prompts"]})
     return {**model, "replayed": model["replayed"] | {"content": flagged}}
 
 
-def _too_few(model: ComparedModel, cells: Mapping[str, Any], holds: bool) -> str:
+def _too_few(model: ModelVerdict, cells: Mapping[str, Any], holds: bool) -> str:
     """Words on a rise that chance may explain, or may not; what to do about it if it holds the model back."""
     count = len(cells["new"].split()) if "new" in cells else 0
     new = f"{NUMBERS[count] if count < len(NUMBERS) else count} new {things(model, count)}" if count else "the rate rose"
     return f"{new}, {TOO_FEW}" + (f"; set a limit or add {things(model)}" if holds else "")
 
 
-def _paired(one: ComparedModel, other: ComparedModel, kind: Kind, level: float) -> dict:
+def _paired(one: ModelVerdict, other: ModelVerdict, kind: Kind, level: float) -> dict:
     """Cells for the prompts that both audits have: both shares are of these."""
     common = set(one["prompts"]) & set(other["prompts"])
     new, gone = _turned(one, other, kind, common), _turned(other, one, kind, common)
@@ -244,8 +248,8 @@ def _paired(one: ComparedModel, other: ComparedModel, kind: Kind, level: float) 
     }  # fmt: skip
 
 
-def _unpaired(one: ComparedModel, other: ComparedModel, kind: Kind, level: float) -> dict:
-    """Cells for two audits of which one does not name its prompts: their shares count as those of different prompts."""
+def _unpaired(one: ModelVerdict, other: ModelVerdict, kind: Kind, level: float) -> dict:
+    """Cells for two audits whose prompts cannot be paired: their shares count as those of different prompts."""
     sizes = [model["n_prompts"] for model in (other, one)]
     found = [round((model[kind]["share"] or 0) * size) for model, size in zip((other, one), sizes, strict=True)]
     before, now = (share_interval(count, size, level) for count, size in zip(found, sizes, strict=True))
@@ -254,16 +258,15 @@ def _unpaired(one: ComparedModel, other: ComparedModel, kind: Kind, level: float
     return {
         "before": before.value, "now": now.value, "n": sizes[1], "p": float(scipy.stats.fisher_exact(table).pvalue),
         "test": "Fisher", "difference": difference.value, "low": difference.low, "high": difference.high,
-        "note": other.get("other_samples", f"one verdict is of an earlier version, which does not name its {things(one)}"),
     }  # fmt: skip
 
 
-def _turned(one: ComparedModel, other: ComparedModel, kind: Kind, common: Collection[str]) -> list[str]:
+def _turned(one: ModelVerdict, other: ModelVerdict, kind: Kind, common: Collection[str]) -> list[str]:
     """Prompts that replay by the first model and not by the second, sorted."""
     return sorted((set(one["replayed"][kind]) - set(other["replayed"][kind])) & set(common))
 
 
-def _new_copies(now: ComparedModel, before: ComparedModel, allowed: int) -> dict[str, Any]:
+def _new_copies(now: ModelVerdict, before: ModelVerdict, allowed: int) -> dict[str, Any]:
     """Cells of the gate's row on verified copies; {} if a verdict has no verification, or neither has a copy.
 
     Samples whose pairs could not be tested fail, too: they may be the copies.
@@ -281,11 +284,11 @@ def _new_copies(now: ComparedModel, before: ComparedModel, allowed: int) -> dict
     }  # fmt: skip
 
 
-def _new_sources(now: ComparedModel, before: ComparedModel, allowed: int) -> dict[str, Any]:
+def _new_sources(now: ModelVerdict, before: ModelVerdict, allowed: int) -> dict[str, Any]:
     """Cells of the gate's row on exposed training sources. They count only if the answer is 'memorized', and not by chance."""
     if not (mine := now["content"].get("memorized")):
         return {"passes": False, "note": NOT_DEFINED}
-    theirs, difference = exposed_before(before)
+    theirs = _exposed(before)
     names = {source["name"] for source in theirs}
     items = {item for source in theirs for item in source["training"]}
     new = [source for source in mine["sources"] if source["name"] not in names and items.isdisjoint(source["training"])]
@@ -300,9 +303,17 @@ def _new_sources(now: ComparedModel, before: ComparedModel, allowed: int) -> dic
         "counted": "samples",
         "new": " ".join(source["training"][0] for source in new),
         "allowed": allowed,
-        "note": "; ".join(filter(None, (difference, note))),
-        "passes": len(new) <= allowed or not is_memorized or bool(difference),
+        "note": note,
+        "passes": len(new) <= allowed or not is_memorized,
     }
+
+
+def _exposed(model: ModelVerdict) -> list[ExposedSource]:
+    """The training sources that a model exposes. A verdict that names none is known to expose only what it copies."""
+    if memorized := model["content"].get("memorized"):
+        return memorized["sources"]
+    copied = model["content"]["verified"]["training"] if "verified" in model["content"] else []
+    return [{"name": group[0], "samples": 0, "training": group} for group in copied]
 
 
 def _only_in(one: VerifiedCopies, other: VerifiedCopies) -> list[str]:
@@ -311,14 +322,14 @@ def _only_in(one: VerifiedCopies, other: VerifiedCopies) -> list[str]:
     return [group[0] for group in one["training"] if known.isdisjoint(group)]
 
 
-def _without_templates(one: ComparedModel, other: ComparedModel) -> tuple[ComparedModel, ComparedModel]:
+def _without_templates(one: ModelVerdict, other: ModelVerdict) -> tuple[ModelVerdict, ModelVerdict]:
     """Two verified models whose prompts replay content only where no template explains it. Other models stay as they are."""
     if not all("verified" in model["content"] for model in (one, other)):
         return one, other
     return _outside_templates(one), _outside_templates(other)
 
 
-def _outside_templates(model: ComparedModel) -> ComparedModel:
+def _outside_templates(model: ModelVerdict) -> ModelVerdict:
     content = model["content"]
     if "templates" not in content or model["replayed"] is None:
         return model
@@ -331,7 +342,7 @@ def _outside_templates(model: ComparedModel) -> ComparedModel:
     return {**model, "content": content, "replayed": model["replayed"] | {"content": replayed}}
 
 
-def _is_narrow(model: ComparedModel) -> bool:
+def _is_narrow(model: ModelVerdict) -> bool:
     """Whether the pixels of most real items show the scene of a training item, and the samples' scenes are not memorized."""
     findings = model["content"].get("findings")
     if not findings or not (copies := findings.get("copies")) or not (real := copies.get("baseline")):
@@ -339,7 +350,7 @@ def _is_narrow(model: ComparedModel) -> bool:
     return 2 * findings["check"]["neighbours"]["of"] > real["n"] and not findings["scenes_memorized"]
 
 
-def _more_copies(now: ComparedModel, before: ComparedModel, margin: float, level: float) -> tuple[bool, str]:
+def _more_copies(now: ModelVerdict, before: ModelVerdict, margin: float, level: float) -> tuple[bool, str]:
     """Whether the rate of verified copies rose by more than a margin, by Fisher's exact test; and that in words."""
     mine, theirs = now["content"]["verified"], before["content"]["verified"]
     counts = Copies(mine["n"], mine["of"], theirs["n"], theirs["of"])
@@ -348,7 +359,7 @@ def _more_copies(now: ComparedModel, before: ComparedModel, margin: float, level
     return rates[0] - rates[1] > margin and counts.p < 1 - level, told
 
 
-def _why_blind(now: ComparedModel, before: ComparedModel, kind: Kind, notable: float) -> str:
+def _why_blind(now: ModelVerdict, before: ModelVerdict, kind: Kind, notable: float) -> str:
     """Why no rise of a rate by `notable` could show, because chance reaches the threshold so often; '' if one could."""
     baselines = [model[kind].get("held_out") for model in (now, before)]
     rates = [(baseline and baseline.get("share")) or 0.0 for baseline in baselines]

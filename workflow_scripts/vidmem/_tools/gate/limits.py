@@ -13,10 +13,9 @@ from typing import Literal
 
 from ..._audit.decide.answers import REPLAYS, AnswerRule, lacking_parts
 from ..._audit.report.phrases import lost_seconds, unsplit_files
-from ..._compat.older_audits import without_new_doubts
 from ..._metrics.registry import REGIONS
-from ..._records.compared import ComparedModel, ComparedVerdict
 from ..._records.values import Kind
+from ..._records.verdict import ModelVerdict, Verdict
 from .rows import NOT_DEFINED, gate_row
 
 LIMITS: dict[str, tuple[Kind, Literal["memorized", "share", "high"]]] = {
@@ -31,22 +30,18 @@ LIMITS: dict[str, tuple[Kind, Literal["memorized", "share", "high"]]] = {
 """Limit in the configuration -> kind, and part of its share."""
 
 
-def check_complete(verdict: ComparedVerdict, before: ComparedVerdict | None = None) -> Iterator[dict]:
+def check_complete(verdict: Verdict) -> Iterator[dict]:
     """Rows of the gate for models of which too much is missing: an audit that saw little cannot let a model through.
-
-    Args:
-        before: the verdict that the gate compares with. What its version did not look for is named, but passes.
 
     Yields:
         A row of COLUMNS that fails for each such model. A whole audit gives no row.
     """
     for name, model in verdict["models"].items():
         if lacking := why_incomplete(verdict, model):
-            passes = before is not None and not why_incomplete(verdict, without_new_doubts(model, before))
-            yield gate_row(name, model, rule="missing", passes=passes, note="; ".join(lacking))
+            yield gate_row(name, model, rule="missing", passes=False, note="; ".join(lacking))
 
 
-def why_incomplete(verdict: ComparedVerdict, model: ComparedModel) -> list[str]:
+def why_incomplete(verdict: Verdict, model: ModelVerdict) -> list[str]:
     """What is missing of a model beyond `answer.missing` of its verdict, each as a sentence."""
     training = model["training"] or {"n_clips": 1, "n_compared": 1}  # not known: nothing is held against it
     listed, compared = training["n_clips"], training["n_compared"]
@@ -66,7 +61,7 @@ def why_incomplete(verdict: ComparedVerdict, model: ComparedModel) -> list[str]:
     return lacking
 
 
-def check_limits(verdict: ComparedVerdict, limits: Mapping[str, float]) -> Iterator[dict]:
+def check_limits(verdict: Verdict, limits: Mapping[str, float]) -> Iterator[dict]:
     """Rows of the gate for limits that stand in the configuration. A share that is not defined fails.
 
     Args:

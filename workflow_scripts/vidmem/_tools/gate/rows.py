@@ -32,8 +32,13 @@ def _counted(model: ModelVerdict) -> str:
     return "prompts" if model["prompted"] else "clips"
 
 
-def gate_text(table: pd.DataFrame, models: Mapping[str, ModelVerdict] | None = None) -> str:
-    """The gate in words: a line for each row, and the prompts that replay now only. `models` are those of the new verdict."""
+def gate_text(table: pd.DataFrame, models: Mapping[str, ModelVerdict] | None = None, note: str = "") -> str:
+    """The gate in words: a line for each row, and the prompts that replay now only.
+
+    Args:
+        models: those of the new verdict.
+        note: a line on the whole comparison, which stands before the result.
+    """
     if table.empty:
         return "Nothing to check: run vidmem gate VERDICT.json, or set gate.limits in the configuration."
     models = models or {}
@@ -44,6 +49,7 @@ def gate_text(table: pd.DataFrame, models: Mapping[str, ModelVerdict] | None = N
         if part := part_of(model):
             lines.append(f"      {on_one_line(name)}: {part_warning(part)}")
     lines += [f"      {warning}" for warning in pairs_warnings(models.values())]
+    lines += filter(None, [note])
     passed = table["passes"].all()
     scope = " on the searched part" * any(map(part_of, models.values()))
     return "\n".join([*lines, f"The models pass the gate{scope}." if passed else "The models fail the gate."])

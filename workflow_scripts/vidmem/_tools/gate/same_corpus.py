@@ -9,7 +9,8 @@ Special cases:
       frames.
     * For windows it does the same, but other files count only if their pixels differ, too. It checks the files of a fixed
       sample of 1,000 items of each corpus, and no file if one of these is gone.
-    * Against a verdict of 0.5.0 or earlier, it checks the files of whole videos, and otherwise only the number and the length.
+    * Another method may read the same files as other items. Equal hashes of the files then suffice.
+    * Windows and whole videos divide a corpus into other items, so the gate cannot verify that two such audits had one corpus.
     * Nothing is left unchecked if both audits decoded the same pixels.
 """
 
@@ -18,16 +19,17 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ..._records.compared import ComparedModel, ComparedVerdict
-from ..._records.verdict import CorpusIdentity
+from ..._records.verdict import CorpusIdentity, ModelVerdict, Verdict
 from ...errors import VidmemError
+from .differences import coverage_modes, has_other_method
 
 DOUBT = "so it cannot be verified that both had the same corpus"
+BY_FILES = "the corpus is recognized by the hashes of its files, which leave out names, captions and splits"
 LENGTH_TOLERANCE_S = 0.5
 """The lengths of the same training videos may differ so much for each of them, because decoders estimate some."""
 
 
-def check_corpus(now: ComparedVerdict, before: ComparedVerdict, models: Sequence[tuple[ComparedModel, ComparedModel]]) -> str:
+def check_corpus(now: Verdict, before: Verdict, models: Sequence[tuple[ModelVerdict, ModelVerdict]]) -> str:
     """Return a note on what cannot be verified; '' if the training data is known to be the same.
 
     Args:
@@ -40,12 +42,22 @@ def check_corpus(now: ComparedVerdict, before: ComparedVerdict, models: Sequence
     has_equal_files = _check_equal("hashes of files", ([_coverage(one).get("sha256") for one in pair] for pair in models))
     if mine["corpus_sha256"] and mine["corpus_sha256"] == theirs["corpus_sha256"]:
         return ""
+    has_windows = {model.get("corpus") for model in before["models"].values()} != {"training"}  # a folder has one of each video
+    if coverage_modes(now) != coverage_modes(before) and has_windows:
+        return f"the audits divide the training videos otherwise, {DOUBT}"
+    if has_other_method(now, before) and (has_equal_files or _has_all_files_of(now, before)):
+        return BY_FILES
     _check_sizes(models)
     if "corpus" in mine and "corpus" in theirs:
         return _check_identities(mine["corpus"], theirs["corpus"], has_equal_files)
     if has_equal_files:
-        return "the corpus is recognized by the hashes of its files, which leave out names, captions and splits"
+        return BY_FILES
     return f"one verdict has no hashes of its training files, and may be of another processor, {DOUBT}"
+
+
+def _has_all_files_of(now: Verdict, before: Verdict) -> bool:
+    mine, theirs = (verdict["provenance"].get("corpus") for verdict in (now, before))
+    return bool(mine and theirs and mine["has_all_files"] and mine["files_sha256"] == theirs["files_sha256"])
 
 
 def _check_identities(mine: CorpusIdentity, theirs: CorpusIdentity, has_equal_files: bool) -> str:
@@ -58,7 +70,7 @@ def _check_identities(mine: CorpusIdentity, theirs: CorpusIdentity, has_equal_fi
     return f"the decoded pixels differ, as they may on another machine, and not all training files were hashed, {DOUBT}"
 
 
-def _check_sizes(models: Sequence[tuple[ComparedModel, ComparedModel]]) -> None:
+def _check_sizes(models: Sequence[tuple[ModelVerdict, ModelVerdict]]) -> None:
     for key, what in (("n_clips", "numbers of training items"), ("n_compared", "numbers of compared training items")):
         _check_equal(what, ([(one["training"] or {}).get(key) for one in pair] for pair in models))
     for one, other in models:
@@ -69,12 +81,12 @@ def _check_sizes(models: Sequence[tuple[ComparedModel, ComparedModel]]) -> None:
             raise _refusal("seconds of training video", mine, theirs)
 
 
-def _measured_seconds(model: ComparedModel) -> float | None:
+def _measured_seconds(model: ModelVerdict) -> float | None:
     training = _coverage(model).get("training") or {}
     return None if training.get("estimated") else training.get("present_s")
 
 
-def _coverage(model: ComparedModel) -> Mapping[str, Any]:
+def _coverage(model: ModelVerdict) -> Mapping[str, Any]:
     return model.get("coverage", {})
 
 

@@ -7,15 +7,17 @@ from typing import Any
 
 import pandas as pd
 
-from ..._records.compared import ComparedVerdict
+from ..._records.verdict import Verdict
 from .comparison import compare_verdicts
 from .limits import check_complete, check_limits
 from .rows import COLUMNS
 
 
-def gate_table(now: ComparedVerdict, before: ComparedVerdict | None, section: Mapping[str, Any], level: float) -> pd.DataFrame:
+def gate_table(
+    now: Verdict, before: Verdict | None, section: Mapping[str, Any], level: float, any_samples: bool = False
+) -> pd.DataFrame:
     """A row for each model and rule. Without an older verdict, only the limits apply. See compare_verdicts."""
-    rows = [*check_complete(now, before), *check_limits(now, section["limits"])]
+    rows = [*check_complete(now), *check_limits(now, section["limits"])]
     if before:
-        rows += compare_verdicts(now, before, section, level)
+        rows += compare_verdicts(now, before, section, level, any_samples)
     return pd.DataFrame(rows, columns=COLUMNS)

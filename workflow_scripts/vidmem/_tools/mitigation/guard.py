@@ -32,7 +32,6 @@ import pandas as pd
 import torch
 
 from ..._base.seeding import torch_stream
-from ..._compat.old_tuples import FormerTuple
 from ..._models.borrowing import borrowed
 from ..._models.generation.adapter import Request, find_denoiser, find_denoisers, first_call, stopped
 from ..._models.generation.detector_records import DETECTORS
@@ -58,7 +57,7 @@ ENDS: dict[str, Callable[[np.ndarray], Any]] = {
 
 
 @dataclass(frozen=True)
-class GuardedOutput(FormerTuple):
+class GuardedOutput:
     """What a guarded call returns.
 
     Attributes:

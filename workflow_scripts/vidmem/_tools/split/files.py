@@ -167,7 +167,7 @@ def _earlier_sides(items: pd.DataFrame, keys: Mapping[str, list[str]], recorded:
 
     for name in sorted(keys, key=strength_of_claim, reverse=True):
         key = next((key for key in keys[name] if key in recorded), "")
-        if key in claimed and kept[name]:  # 22ea0ed recorded one side for equal files, such as blank controls
+        if key in claimed and kept[name]:  # equal files, such as blank controls, may share one recorded key
             key = keys[name][-1]
         if key in recorded and key not in claimed:
             earlier[name] = recorded[key]

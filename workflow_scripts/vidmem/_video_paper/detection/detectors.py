@@ -13,17 +13,18 @@ from typing import TYPE_CHECKING
 
 import numpy as np
 
+from ..._base.formats import FORMATS, check_format
 from ..._base.statistics import negatives_needed, threshold_at
 from ..._base.store import save_json
-from ..._compat.formats import KNOWN, check_format, current_detector, current_settings
 from ..._models.generation.detector_records import DETECTORS, check_over_frames
+from ..._upgrade.detectors import upgraded_detectors
 from ...errors import VidmemError
 from .standard_scores import Scales, standard_scores
 
 if TYPE_CHECKING:
     import pandas as pd
 
-FORMAT = KNOWN["detectors"]
+FORMAT = FORMATS["detectors"]
 KINDS = ("content", "motion")
 PREFERRED = ("joint", "stability", "content")
 """Detectors that a guard uses unless it is told another: the first that a file has."""
@@ -64,7 +65,6 @@ class Detector:
     def __post_init__(self) -> None:
         where = f"detector {self.quantity} of {self.model}"
         check_over_frames(self.over_frames, where)
-        object.__setattr__(self, "made_for", current_settings(self.made_for))
         record = DETECTORS.get(self.quantity)
         if record is not None and record.standardized and set(self.scales) != set(record.quantities):
             raise VidmemError(f"scales of {list(record.quantities)}", sorted(self.scales), where, "an audit's file has them")
@@ -146,10 +146,10 @@ def load_detector(path: Path | str, quantity: str | None = None) -> Detector:
     if quantity not in record["quantities"]:
         hint = "a model without guidance or without negatives has none; the audit's tables/not_done.csv has the reason"
         raise VidmemError(f"one of {sorted(record['quantities'])}", quantity, str(path), hint)
-    entry = current_detector(record["quantities"][quantity])
+    entry = record["quantities"][quantity]
     auc = float("nan") if entry["auc"] is None else entry["auc"]
     negatives = np.array(entry["negatives"], float)
-    draws, scales = record.get("draws", 1), entry.get("scales", {})
+    draws, scales = record["draws"], entry.get("scales", {})
     means = np.array(entry["mean_negatives"], float) if "mean_negatives" in entry else None
     return Detector(record["model"], quantity, negatives, auc, record["made_for"], draws, scales, entry["over_frames"], means)
 
@@ -162,4 +162,4 @@ def recorded_quantities(path: Path | str) -> list[str]:
 def _load_record(path: Path | str) -> dict:
     record = json.loads(Path(path).read_text(encoding="utf-8"))
     check_format("detectors", record.get("format") if isinstance(record, dict) else None, str(path), "run the audit again")
-    return record
+    return upgraded_detectors(record)

@@ -137,13 +137,10 @@ def _prompt_values(guidance: pd.DataFrame, quantities: list[str], over_frames: s
 
 
 def read_by(record: DetectorRecord, values: pd.DataFrame) -> pd.DataFrame:
-    """A table of prompt_magnitudes in which a detector's quantities are reduced over frames as its record says.
-
-    Programs for earlier releases may bring a table with a single column for each quantity, which is then read as it is.
-    """
+    """A table of prompt_magnitudes in which a detector's quantities are reduced over frames as its record says."""
     if record.over_frames == "mean":
         return values
-    return values.assign(**{name: values[f"{name}_max"] for name in record.quantities if f"{name}_max" in values})
+    return values.assign(**{name: values[f"{name}_max"] for name in record.quantities})
 
 
 def combined_scores(features: pd.DataFrame, labels: pd.Series, groups: pd.Series, seed: int, folds: int = 5) -> pd.Series:

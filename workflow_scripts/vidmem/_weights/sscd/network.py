@@ -17,7 +17,7 @@ import onnx
 from onnx import helper, numpy_helper
 
 from ...errors import VidmemError
-from .converted_file import CALIBRATIONS
+from .converted_file import CALIBRATION
 
 STAGES = ((3, 64), (4, 128), (6, 256), (3, 512))
 """Number of bottleneck blocks and their inner channels, for each stage of a ResNet-50."""
@@ -45,18 +45,16 @@ class Activation(NamedTuple):
     scale: float
 
 
-def ranges_file(calibration: int) -> Path:
-    """The JSON file with the lowest and highest value of each activation. benchmarks/sscd_conversion.py measures them."""
-    return Path(__file__).with_name(f"ranges-{calibration}.json")
+RANGES_FILE = Path(__file__).with_name(f"ranges-{CALIBRATION}.json")
+"""The JSON file with the lowest and highest value of each activation. benchmarks/sscd_conversion.py measures them."""
 
 
-def build_network(tensors: Mapping[str, np.ndarray], where: str, calibration: int = CALIBRATIONS[0]) -> bytes:
+def build_network(tensors: Mapping[str, np.ndarray], where: str) -> bytes:
     """The ONNX file of a network that takes images, uint8 [N, H, W, 3] RGB, and returns vectors, float32 [N, 512].
 
     Args:
         tensors: those of the ResNet-50, in the order of its modules.
         where: names their file in an error.
-        calibration: one of CALIBRATIONS.
 
     Raises:
         VidmemError: the tensors are those of another network, or are not finite.
@@ -69,7 +67,7 @@ def build_network(tensors: Mapping[str, np.ndarray], where: str, calibration: in
     if not all(np.isfinite(tensor).all() for tensor in tensors.values()):
         raise VidmemError("finite weights", "NaN or infinity", where, hint)
     try:
-        graph = _Graph(_folded_convolutions(tensors), calibration)
+        graph = _Graph(_folded_convolutions(tensors))
         projection_bias = tensors[projections[0].removesuffix("weight") + "bias"]
     except (KeyError, ValueError) as error:
         raise VidmemError("SSCD's ResNet-50", f"other normalizations or biases ({error})", where, hint) from error
@@ -108,9 +106,9 @@ def _folded_convolutions(tensors: Mapping[str, np.ndarray]) -> list[Convolution]
 class _Graph:
     """An ONNX graph while it is built. ONNX Runtime fuses each operator with the roundings around it into one on integers."""
 
-    def __init__(self, convolutions: list[Convolution], calibration: int):
+    def __init__(self, convolutions: list[Convolution]):
         self._convolutions = iter(convolutions)
-        self._ranges = json.loads(ranges_file(calibration).read_text(encoding="utf-8"))
+        self._ranges = json.loads(RANGES_FILE.read_text(encoding="utf-8"))
         self._nodes: list[onnx.NodeProto] = []
         self._constants: list[onnx.TensorProto] = []
 

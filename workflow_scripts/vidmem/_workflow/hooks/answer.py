@@ -11,9 +11,6 @@ from pathlib import Path
 from ..._audit.report.empty_audit import nothing_compared
 from ..._base.identity import hash_text
 from ..._base.machine.system import relative
-from ..._compat.formats import current_verdict
-from ..._compat.verdict_codes import with_codes
-from ..._compat.wrong_models import wrong_samples
 from ..._config.audit import Audit, audited_keys
 from ..._config.first_look import VERBOSE
 from ..._invmm.planning.notes import inversion_notes
@@ -122,10 +119,10 @@ def _audit_message(run: Run) -> str:
     root = relative(audit.root, run.invocation.start_folder)
     verdict = _stored_verdict(audit)
     but = ", but for figures that could not be drawn" if failed_figures(run) else ""
-    corrections = [f"\n{line}" for line in (*wrong_samples(run.config, run.command("all")), *inversion_notes(run))]
+    doubts = [f"\n{line}" for line in inversion_notes(run)]
     why = nothing_compared(verdict, audit.prompted)
     if not _is_verbose():
-        return "\n".join(["", *verdict["summary"], *corrections, *_next_steps(run, verdict)])
+        return "\n".join(["", *verdict["summary"], *doubts, *_next_steps(run, verdict)])
     left_out = [f"  left out {root}/tables/not_done.csv  (models generated elsewhere: detection, inversion)"]
     lines = [
         "",
@@ -141,7 +138,7 @@ def _audit_message(run: Run) -> str:
         f"  report   {run.command()} --report {audit.root}/report.zip",
         "",
         *_verbose_lines(verdict),
-        *corrections,
+        *doubts,
         *([f"\nOpen {root}/report.html"] if Path(audit.root, "report.html").exists() else []),
     ]
     return "\n".join(lines)
@@ -173,20 +170,15 @@ def outdated_message(run: Run) -> str:
 
 
 def _stored_verdict(audit: Audit) -> Verdict:
-    return current_verdict(json.loads(Path(audit.root, "verdict.json").read_text(encoding="utf-8")))
+    return json.loads(Path(audit.root, "verdict.json").read_text(encoding="utf-8"))
 
 
 def _verbose_lines(verdict: Verdict) -> list[str]:
-    """The summary with every note. The verdict of an earlier release has only the summary that it stored."""
+    """The summary with every note."""
     from ..._audit.report.answer_words import ALL_KINDS
     from ..._audit.report.summary import summary_of_audit
 
-    models = [with_codes(model) for model in verdict["models"].values()]
-    return (
-        summary_of_audit(models, ALL_KINDS, verbose=True)
-        if all("note_data" in model for model in models)
-        else verdict["summary"]
-    )
+    return summary_of_audit(list(verdict["models"].values()), ALL_KINDS, verbose=True)
 
 
 def _early_verdict(run: Run) -> str:

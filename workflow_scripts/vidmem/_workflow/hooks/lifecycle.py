@@ -27,7 +27,6 @@ from ..snakemake_internals.directives import UNWRITABLE, called_by_snakefile, re
 from ..snakemake_internals.patches.copied_results import date_copied_results
 from ..snakemake_internals.patches.finished_jobs import keep_finished_jobs
 from ..snakemake_internals.patches.folder_lock import replace_folder_lock
-from ..snakemake_internals.patches.former_rules import rename_rule_settings, rename_targets
 from ..snakemake_internals.patches.input_contents import plan_by_content
 from ..snakemake_internals.patches.logged_answers import log_answers
 from ..snakemake_internals.patches.module_start import start_module
@@ -59,7 +58,6 @@ class Hooks:
     def before_rules(self) -> None:
         """Check what planning itself needs, and patch how Snakemake plans. This happens in a dry run, too."""
         run = self._run
-        run.patches.apply(rename_rule_settings)
         if run.invocation.is_main_process:
             check_index(run.config["search"])
             run.patches.apply(log_answers, partial(answer_after, run), partial(answer_without_jobs, run))
@@ -160,7 +158,6 @@ class Hooks:
         """Put the command line and the profile in order. Only now is a dry run known as one."""
         run = self._run
         run.patches.apply(set_rerun_triggers)
-        run.patches.apply(rename_targets)
         if run.is_module:
             run.patches.apply(start_module, self._on_start_of_module)
         patch_slurm(run)

@@ -280,7 +280,11 @@ def _unknown_targets(config: Config, corpus: str, is_skipped: bool) -> Iterator[
 def _named_targets(name: str, model: Config) -> list[tuple[str, str]]:
     """Targets that a model's list of prompts, or of generated clips, names; each with its place in words."""
     if model["kind"] == "files":
-        return [(one.target, one.where) for one in list_made(name, model) if one.target] if Path(model["path"]).exists() else []
+        return (
+            [(one.target, one.where) for one in list_made(name, model) if one.target and one.needs_target]
+            if Path(model["path"]).exists()
+            else []
+        )
     file = "" if model["unconditional"] else model["prompts"]["file"]
     if not file or not Path(file).is_file():
         return []

@@ -97,7 +97,7 @@ def _named_weights(weights: RunWeights) -> Need:
     if not file.is_file():
         return Need("Weights", name, "missing", f"no file at {file}", f"correct config key {weights.key}.path")
     try:
-        return Need("Weights", name, "here", f"{file} ({named_file_hash(name, file, stated, [weights.sha256])[:8]})")
+        return Need("Weights", name, "here", f"{file} ({named_file_hash(name, file, stated)[:8]})")
     except VidmemError:
         found = f"{file} has the digest {weights_hash(file)[:8]}, not {expected[:8]}"
         if name == DEFAULT and not stated:

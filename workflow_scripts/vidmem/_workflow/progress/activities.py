@@ -12,7 +12,7 @@ _RULES = {
     "reading samples": "read_samples read_generated",
     "generating samples": "generate_clips trial",
     "computing descriptors": "describe_*",
-    "measuring motion": "flow_videos compute_flow measure_flow fit_background",
+    "measuring motion": "flow_videos compute_flow fit_background",
     "building the search index": "*_index certify_duplicates",
     "comparing real {things} with each other": "find_sources search_negatives cluster_corpus",
     "clustering near-duplicates": "sample_clips pool_clips link_clips",

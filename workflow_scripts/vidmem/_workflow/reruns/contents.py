@@ -16,7 +16,6 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from ..._base.json_objects import read_object
-from ..._compat.conversions import to_correct
 from ..._config.audit import Audit, sscd_weights
 from ..._config.sharding import MINIATURE
 from ..followed_files import followed_files
@@ -43,7 +42,7 @@ class Comparison(NamedTuple):
     Attributes:
         unchanged_edges: pairs of a producer and a finished consumer that need not run again because of it.
         outdated_files: outputs to make again although Snakemake sees no change. Besides those of other contents, these are
-            wrong conversions, failed figures, and what `--follow` has written.
+            failed figures, and what `--follow` has written.
     """
 
     unchanged_edges: set[tuple[Job, Job]]
@@ -63,11 +62,8 @@ class InputContents:
         """The comparison for the present plan. It is made once, when Snakemake's graph has all jobs."""
         if self._comparison is None:
             run = self._run
-            conversions, notice = to_correct(run.audit.loaded.values())
-            if notice:
-                run.invocation.warn(notice)
             edges, jobs = self._compare_inputs()
-            outdated = {*conversions, *undrawn_figures(run), *followed_files(Path(run.audit.root))}
+            outdated = {*undrawn_figures(run), *followed_files(Path(run.audit.root))}
             self._comparison = Comparison(edges, outdated | {path for job in jobs for path in job.output})
         return self._comparison
 

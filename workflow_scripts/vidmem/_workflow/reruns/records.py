@@ -33,7 +33,7 @@ def _same_model(audit: Audit, job: Job) -> bool:
     recorded = record.get("components", {})
     return (
         parts.keys() == recorded.keys()
-        and record.get("variant", model["variant"]) == model["variant"]  # up to 0.6.0, every variant was fetched
+        and record.get("variant", model["variant"]) == model["variant"]  # only that of a repository states one
         and all(
             recorded[name].get("weight_name") == part["weight_name"] for name, part in parts.items() if "weight_name" in part
         )
@@ -52,9 +52,7 @@ def _same_place(record: Mapping[str, Any], stated: Mapping[str, Any], fingerprin
         now = fingerprint(Path(stated["path"]))
     except VidmemError:  # the job says what is wrong with the files
         return False
-    # An earlier release also recorded what its training left beside the parts of a model.
-    parts = {name.partition("/")[0] for name in now}
-    return now == {name: known for name, known in record["files"].items() if name.partition("/")[0] in parts}
+    return now == record["files"]
 
 
 def _same_source(audit: Audit, job: Job) -> bool:

@@ -4,9 +4,8 @@ Snakemake alone may keep a result that is out of date, or repeat one that holds.
 So it stops the run before any result is touched, and says how to go on.
 
 Special cases:
-    * Without the patches, Snakemake would repeat costly work for an audit of an earlier release, for a copy without dates, and
-      for weights that were downloaded again. It would also compute the optical flow of whole videos again after a change
-      such as a new sample.
+    * Without the patches, Snakemake would repeat costly work for a copy without dates, and for weights that were downloaded
+      again. It would also compute the optical flow of whole videos again after a change such as a new sample.
     * Without the patches, Snakemake would keep outdated results in a copy without the folder `.snakemake`, and for a replaced
       video with its old size and date.
     * A profile that asks for job arrays stops the run, too. Add `--slurm-array-jobs none`.

@@ -7,7 +7,6 @@ import os
 from collections import Counter
 from collections.abc import Iterable
 from functools import cache, cached_property, partial
-from itertools import islice
 from pathlib import Path
 
 from ..._base.identity import hash_text
@@ -112,11 +111,7 @@ class FootageShards:
         if failures and reread.is_read_otherwise(failures, self._files_of(job)):
             return True
         tried_in_vain.update(map(reread.cause_of_failure, failures.values()))
-        suspects = reread.suspects_of(table)
-        if self._has_many_files(job):
-            suspects = dict(islice(suspects.items(), reread.TRIED_SUSPECTS - tried_in_vain["suspects"]))
-            tried_in_vain["suspects"] += len(suspects)
-        return bool(suspects) and reread.has_other_pixels(suspects, self._files_of(job))
+        return False
 
     def _note_tried(self, jobs: Iterable[Job]) -> None:
         """Remember that the failures in the tables of these jobs are those of today's reader."""

@@ -6,7 +6,6 @@ import time
 from collections.abc import Iterable
 from pathlib import Path
 
-from ..._compat.paper_runs import protocol_file
 from ..run.configuration import tell
 from ..run.context import Run
 from ..sizing.sharding import keep_sharding
@@ -14,9 +13,7 @@ from ..sizing.stored import keep_loading
 from ..snakemake_internals.directives import refusing
 from ..snakemake_internals.patches.finished_jobs import record_finished_jobs
 from ..snakemake_internals.plan import Job
-from .finished import holds, made_files, outlives_source, unrecorded_files, wordings
-
-_CORRECTED = "CHANGELOG.md says what was corrected since, and docs/how-to/upgrade.md how to make it again."
+from .finished import holds, made_files, outlives_source, unrecorded_files
 
 
 def check_kept_results(run: Run) -> None:
@@ -24,7 +21,7 @@ def check_kept_results(run: Run) -> None:
     from ..._base.job_recipes import check_recipes, digest_parameters
 
     kept = _kept_jobs(run)
-    expected = {path: (job.rule_name, map(digest_parameters, wordings(run, job))) for job in kept for path in job.output}
+    expected = {path: (job.rule_name, digest_parameters(job.params)) for job in kept for path in job.output}
     with refusing("The results of an earlier run do not hold."):
         check_recipes(expected, run.command("all"))
 
@@ -68,8 +65,6 @@ def record_plan(run: Run) -> None:
         keep_sharding(run.config, run.notes.gpus if makes_data else 0)
         generating = sorted({job.wildcards.model for job in due if job.rule_name == "generate_clips"})
         keep_loading(run.config, {name: run.audit.model(name) for name in generating})
-        if run.notes.protocol and (makes_data or run.notes.protocol["released"]):
-            save_json(protocol_file(run.audit.run), run.notes.protocol)
 
 
 def _take_over(run: Run, kept: Iterable[Job]) -> None:
@@ -79,4 +74,4 @@ def _take_over(run: Run, kept: Iterable[Job]) -> None:
     taken = [job for job in others if holds(run, job)]  # not those that were due, but not asked for
     run.patches.apply(record_finished_jobs, taken)
     if any(path.startswith(run.audit.root) for job in taken for path in job.output):
-        tell([f"Results of {len(taken)} finished jobs are taken over. {_CORRECTED}"])
+        tell([f"Results of {len(taken)} finished jobs are taken over."])

@@ -12,13 +12,10 @@ from typing import Any
 
 from ..._base.json_objects import read_object, section
 from ..._base.machine.gpu_driver import visible_gpus
-from ..._compat.conversions import find_conversions
-from ..._compat.old_caches import remove_old_frames
-from ..._compat.paper_runs import keep_released_protocol, protocol_of
-from ..._compat.settings import translate
-from ..._config.completion import MOST_SAMPLE_SHARDS, complete_config, conversion_of, preset_notices
+from ..._config.completion import MOST_SAMPLE_SHARDS, complete_config, preset_notices
 from ..._config.coverage import has_only_pairs, why_not_whole
 from ..._config.first_look import is_of_folders
+from ..._config.inversion_sizes import corpora_for_inversions
 from ..._config.paths import Origin, keep_typed, resolve_paths
 from ..._config.schema import Config, load_schema
 from ..._config.sharding import FITTED, MINIATURE, models_to_fit
@@ -29,6 +26,7 @@ from ..._listing.listing_files import KEPT_LISTS
 from ..._models.families.records import family_pipelines, official_call
 from ..._models.trainer_outputs import loose_notices, place_trainings
 from ..._run.door import LOCKED, NAME_OPTION, RESULTS, RunFolder, left_out_runs
+from ..._upgrade.caches import remove_old_frames
 from ...errors import VidmemError
 from ..setup import sides
 from ..setup.user_edits import edits_of
@@ -53,7 +51,6 @@ class StartNotes:
         folder_keys: the keys of the configuration that follow from the contents of the user's folders.
         gpus: the number of GPUs that the audit is sharded for.
         notices: what this start was the first to say about the configuration.
-        protocol: for an audit of the video paper, whether it keeps the protocol of a release; see `protocol_of`.
     """
 
     name: str
@@ -61,7 +58,6 @@ class StartNotes:
     folder_keys: dict[str, Any] = field(default_factory=dict)
     gpus: int = 0
     notices: list[str] = field(default_factory=list)
-    protocol: dict[str, Any] = field(default_factory=dict)
 
     def file(self, kind: str, ending: str = "json") -> Path:
         """Where the notes of a kind are kept."""
@@ -114,11 +110,9 @@ def settle_config(config: Config, invocation: Invocation, home: Path) -> tuple[R
     type_settings(config, invocation.config_values, schema)
     origins = [*given, Origin(None, invocation.config_values)]
     notices = resolve_paths(config, origins, Path.cwd())
-    notices += translate(config)
+    notices += corpora_for_inversions(config)
 
     notes = StartNotes(str(config.get("run")))
-    notes.protocol = protocol_of(config, [(origin.file, origin.content) for origin in given])
-    kept_protocol = keep_released_protocol(config, notes.protocol)
     trainings = place_trainings(config, {} if is_main else read_object(notes.file("checkpoints")))
     notes.checkpoints = trainings.patterns
     is_minimum = _has_shards_of_command(origins)
@@ -134,7 +128,6 @@ def settle_config(config: Config, invocation: Invocation, home: Path) -> tuple[R
     if is_main:
         notes.tell_once([*loose_notices(completed), *left_out_runs(sides.paths_of(completed))])
         tell(preset_notices(completed, schema))  # at every start: the name of the preset promises other values
-        tell(kept_protocol)  # likewise, because the file states other values
         if unmet := why_not_whole(completed):
             tell([f"The {unmet}."])
         if has_only_pairs(config.get("motion", {})) and not has_only_pairs(completed["motion"]):
@@ -144,7 +137,6 @@ def settle_config(config: Config, invocation: Invocation, home: Path) -> tuple[R
     else:
         notes.folder_keys = read_object(notes.file("folders"))
     sides.add_keys(completed, notes.folder_keys)
-    find_conversions(completed, [origin.content for origin in given], conversion_of)
     completed[FITTED] = models_to_fit(config)
     available = gpus_of_run(completed, invocation) if is_main else NO_GPUS
     shard_audit(completed, config, notes.gpus, is_job=not is_main, available=available, is_minimum=is_minimum)

@@ -39,7 +39,7 @@ def user_inputs(paths: Iterable[str]) -> list[str]:
 
 
 def digest_prompt_files(paths: Sequence[str], columns: Mapping[str, str] | None = None) -> str:
-    """Digest of lists of prompts. It marks those whose comments and options an earlier release took for prompts."""
+    """Digest of lists of prompts. It marks those of which comments or options are left out."""
     return digest_files(*paths) + "-options" * any(n_changed(path, columns) for path in paths)
 
 

@@ -28,7 +28,7 @@ from ...errors import VidmemError
 from ..loading.choice import Loading, loading_line, stated_loading
 from ..loading.generation import PLACED_BY_OTHERS, Generation, is_placed_by_others
 from ..loading.machines import H100, UNSEEN_GPU, Machine, machine_of_run
-from ..sizing.stored import keep_loading, read_record, record_file
+from ..sizing.stored import read_record, record_file
 from .saved_model import settings_of_model
 from .user_edits import Key, check_written, flat_values, has_samples, set_values
 
@@ -60,7 +60,7 @@ def loading_keys(given: Namespace, others: Sequence[str], name: str, settings: C
     if not former and not given.steps and given.guidance is None and entry.keys() >= {"steps", "guidance"}:
         sampling = f"{entry['steps']} steps at a guidance scale of {entry['guidance']:g}"
         print(f"A sample takes {sampling}. For a Turbo or LCM model, state --steps and --guidance.", file=sys.stderr)
-    # A release recorded its samples' keys only in its own file, without those after --config.
+    # The keys hold whether the run's own file has them, or --config adds them.
     kept = _kept_loading(settings["models"][name], former) | _kept_loading(entry, former) if former else {}
     loading, batch = _fit(name, entry, settings_of_model(given.model), kept, machine)
     if "tiling" in kept:  # the last bits of a sample depend on its batch, so a run that goes on keeps that, too
@@ -110,9 +110,7 @@ def _keys_of_samples(stored: Config, name: str) -> Config:
     """The keys with which the stored samples of a model were generated; {} if there are none."""
     if name not in stored.get("models", {}) or not has_samples(record_file(stored).parent, name):
         return {}
-    if name not in read_record(stored).get("generated", {}):  # up to 0.7.0, only the configuration had them
-        keep_loading(stored, {name: stored["models"][name]})
-    return read_record(stored)["generated"][name]
+    return read_record(stored).get("generated", {}).get(name, stored["models"][name])
 
 
 def _fit(name: str, entry: Config, folder: Path, kept: Config, machine: Machine) -> tuple[Loading, int]:

@@ -33,7 +33,7 @@ def has_samples(results: Path, model: str) -> bool:
 
 
 def edits_of(file: Path) -> dict[Key, Any]:
-    """The values that the user has changed or added. None are known of a file that a release up to 0.7.0 wrote."""
+    """The values that the user has changed or added. None are known of a copy without the file WRITTEN."""
     written = _read(file.with_name(WRITTEN))
     return _changed(_read(file), written) if written else {}
 

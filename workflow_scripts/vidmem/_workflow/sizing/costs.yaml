@@ -101,9 +101,6 @@ rules:
     {wildcard: set, sets: *all, split: shard, when: [not whole, stored], gpu: [flow], threads: [4, 16],
      seconds: {job: 0.5, pairs * flow: 1},
      memory_mb: {job: 700, threads: 100}}
-  measure_flow:
-    {wildcard: set, sets: *all, split: shard, when: [not whole],
-     seconds: {job: 0.5, pairs: 0.001}}
   make_controls:
     {wildcard: corpus, sets: [controls], split: shard,
      seconds: {job: 0.6, clips: 0.17, corpus_clips: 5.0e-5},

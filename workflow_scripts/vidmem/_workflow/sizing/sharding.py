@@ -166,16 +166,8 @@ def _cut_scans(audit: Audit, name: str, corpus: Sharding, recorded: Sharding | N
     if recorded and _still_fits(recorded, corpus) and any(root.glob(f"data/corpus-{name}/*")):
         corpus = corpus._replace(slices=recorded.slices, blocks=recorded.blocks, planned_items=recorded.planned_items)
     else:
-        # Releases kept no record, and had neither slices nor blocks.
-        is_of_release = not recorded and not (root / "slices").exists() and not (root / "curation").exists()
-        matches = [f"matches/generated-{model}/*.motion.parquet" for model in audit.models_of(name, audit.models)]
-        is_scanned = is_of_release and any(any(root.glob(files)) for files in (f"negatives-motion/{name}/*.parquet", *matches))
-        is_curated = is_of_release and (root / f"prompts/signals-{name}.parquet").exists()
-        corpus = corpus._replace(
-            slices=1 if is_scanned else _slices_by_size(audit, name),
-            blocks=0 if is_curated else _blocks_by_size(audit, name),
-            planned_items=corpus.size.items,
-        )
+        slices, blocks = _slices_by_size(audit, name), _blocks_by_size(audit, name)
+        corpus = corpus._replace(slices=slices, blocks=blocks, planned_items=corpus.size.items)
     slices = audit.config.get("slices", corpus.slices) if name in audit.whole else 1
     return corpus._replace(slices=min(slices, corpus.shards))
 

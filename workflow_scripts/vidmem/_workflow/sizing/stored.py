@@ -1,4 +1,4 @@
-"""The sharding of a stored run: its record, or for a run without one, what its files show."""
+"""The sharding of a stored run: its record, or where that does not tell, what its files show."""
 
 from __future__ import annotations
 
@@ -26,9 +26,8 @@ def record_file(config: Mapping[str, Any]) -> Path:
 
 
 def read_record(config: Mapping[str, Any]) -> Config:
-    """The keys of that file; {} for a new run. Releases kept only the GPUs, in a file of their own."""
-    file = record_file(config)
-    return read_object(file.with_name("gpus.json")) | read_object(file)
+    """The keys of that file; {} for a new run."""
+    return read_object(record_file(config))
 
 
 def update_record(config: Mapping[str, Any], keys: Config) -> None:

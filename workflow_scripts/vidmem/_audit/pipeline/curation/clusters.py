@@ -13,7 +13,7 @@ from ...._base.logs import LOGGER
 from ...._base.store import load_table
 from ...._base.table_parts import StoredParts
 from ...._models.prompts.caption_ranks import most_by_caption
-from ...._models.prompts.near_duplicates import MAX_LINKS, count_duplicates, why_left_out
+from ...._models.prompts.near_duplicates import count_duplicates, why_left_out
 from ...search.faiss_index import shards_and_rows
 
 CHAINED_FRACTION = 0.05
@@ -35,10 +35,7 @@ class Clusters:
         self._labels = np.arange(n_clips)
         self._n_links = np.zeros(n_clips, np.int32)
         for table in links:
-            if "n_links" in table:
-                self._n_links[self._places_of(table["node"])] += table["n_links"].to_numpy()
-            else:  # release 0.6 stored only the clusters
-                self._n_links[:] = MAX_LINKS
+            self._n_links[self._places_of(table["node"])] += table["n_links"].to_numpy()
             self._join(self._labels_of(table["node"]), self._labels_of(table["root"]))
         self._names = np.full(n_clips, "", object)
         self._n_videos = np.zeros(n_clips, np.int64)

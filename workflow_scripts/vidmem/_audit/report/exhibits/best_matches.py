@@ -4,13 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import Any
 
 import numpy as np
 import pandas as pd
 
 from ...._base.store import load_table, stacked
-from ...._datasets.clip_frames import Frames, sets_of
+from ...._datasets.clip_frames import Frames
 from ...._datasets.sample_provenance import file_of
 from ...._video.frames import fit_frames
 from ..privacy import private_samples
@@ -73,7 +72,7 @@ def best_pairs(
         still: take only training clips of one frame (True) or of several (False); None for all.
         around: take the matches whose scores lie next to the threshold instead, the highest first.
     """
-    real = sets_of(frames)[f"corpus-{corpus}"]
+    real = frames.sets[f"corpus-{corpus}"]
     ranked = scores[(scores["metric"] == metric) & scores["value"].notna() & (scores["match"] != "")]
     if still is not None:
         counts = real.rows(ranked["match"]).set_index("clip_id")["count"]
@@ -85,7 +84,7 @@ def best_pairs(
         ranked = ranked[ranked.index.isin(nearest)]
     ranked = ranked.head(count)
     training = real.rows(ranked["match"]).set_index("clip_id")
-    generated = sets_of(frames)[f"generated-{model}"].rows(ranked["clip_id"]).set_index("clip_id")
+    generated = frames.sets[f"generated-{model}"].rows(ranked["clip_id"]).set_index("clip_id")
     return [
         Pair(
             model,
@@ -119,7 +118,7 @@ def load_pairs(
     corpora = sorted({about["corpus"] for about in models.values()})
     for corpus in corpora if still is not None else ():  # one pass finds the lengths of the matches of all models
         table = stacked([tables[model] for model, about in models.items() if about["corpus"] == corpus])
-        sets_of(frames)[f"corpus-{corpus}"].rows(table.loc[table["metric"] == metric, "match"])
+        frames.sets[f"corpus-{corpus}"].rows(table.loc[table["metric"] == metric, "match"])
     pairs = {
         model: best_pairs(model, tables[model], frames, about["corpus"], metric, count, still, around)
         for model, about in models.items()
@@ -155,15 +154,10 @@ def matched_frames(pair: FigurePair, frames: Frames, corpus: str) -> tuple[np.nd
     return shown_frames(pair, frames, corpus)[:2]
 
 
-def frames_around(frames: Frames, name: str, clip_id: str, frame: int, **how: Any) -> tuple[np.ndarray, int]:
-    """See Frames.around. Programs for releases may give any object that has the method `of`."""
-    return frames.around(name, clip_id, frame, **how) if isinstance(frames, Frames) else (frames.of(name, clip_id), frame)
-
-
 def shown_frames(match: FigurePair, frames: Frames, corpus: str) -> tuple[np.ndarray, np.ndarray, int, int]:
     """What matched_frames returns, and the place of the matching frame in each. A whole video is shown in part."""
-    training, first = frames_around(frames, f"corpus-{corpus}", match.training, match.training_frame)
-    generated, second = frames_around(frames, f"generated-{match.model}", match.generated, match.generated_frame)
+    training, first = frames.around(f"corpus-{corpus}", match.training, match.training_frame)
+    generated, second = frames.around(f"generated-{match.model}", match.generated, match.generated_frame)
     return training, fit_frames(generated, training.shape[1:3], "stretch"), first, second
 
 

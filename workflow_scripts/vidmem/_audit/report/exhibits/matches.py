@@ -17,7 +17,7 @@ from ...._video.frames import fit_frames
 from ...._video_paper.method.motion import CROPPED, VIEWS
 from ...extract.clip_features import ClipFeatures
 from ...extract.flow import colour_flow
-from .best_matches import Pair, best_of_models, best_pairs, frames_around, pairs_to_send, run_row, words_of
+from .best_matches import Pair, best_of_models, best_pairs, pairs_to_send, run_row, words_of
 from .figures import STYLE, above_each_other, empty_figure, first_line, pair_words, picture_grid, plain_text, strip
 from .regions import panel_rows, region_panel
 from .run import Run
@@ -172,7 +172,7 @@ def motion_row(
     sides = (generated, pair.generated, pair.generated_frame), (training, pair.training, pair.training_frame)
     steps = [_window_steps(flows[name], clip_id, start, rule) for name, clip_id, start in sides]
     (clip, first), (real, other) = (
-        frames_around(frames, *side, length=2 * max([rule.k - 1, *own]) + 4, fitted=True) for side, own in zip(sides, steps)
+        frames.around(*side, length=2 * max([rule.k - 1, *own]) + 4, fitted=True) for side, own in zip(sides, steps)
     )
     moving = flows[generated].of(pair.generated)[pair.generated_frame - first :][: len(clip)]
     if pair.view:

@@ -17,7 +17,7 @@ from ...._config.coverage import has_only_pairs
 from ...._metrics.registry import KINDS, metric_of
 from ...._records.outputs.findings import COPIES as COPIES_TABLE
 from ...decide.table import scored_rows
-from ...pipeline.decide import FINDINGS, findings_of
+from ...pipeline.decide import findings_of
 from ...pipeline.duplicate_groups import groups_of
 from ...search.scores import VerdictRule
 from ..clip_rows import save_training_clips
@@ -40,11 +40,9 @@ COPIES = COPIES_TABLE.names
 def make(run: Run) -> None:
     """Make the tables and figures of a run."""
     whole, content = shares(run), VerdictRule.of(run.settings["content"])
-    n_samples = {}
-    if run.files(FINDINGS):  # programs for releases declare none
-        samples = {model: scored_rows(findings_of(run, f"generated-{model}"), "content") for model in run.models}
-        n_samples = {model: len(rows) for model, rows in samples.items()}
-        whole = _with_memorized(whole, samples)
+    samples = {model: scored_rows(findings_of(run, f"generated-{model}"), "content") for model in run.models}
+    n_samples = {model: len(rows) for model, rows in samples.items()}
+    whole = _with_memorized(whole, samples)
     sections = {kind: _with_threshold(run, run.settings[kind]) for kind in run.kinds}
     unprompted = [name for name, about in run.models.items() if not about["prompted"]]
     labelled = whole.assign(n_samples=whole["model"].map(n_samples), model=whole["model"].map(run.label_of))
@@ -55,10 +53,9 @@ def make(run: Run) -> None:
     rows = [row for model, own in made.items() for row in copies_rows(model, *own, content, run.interval)]
     copies = as_stated(pd.DataFrame(rows, columns=COPIES))
     run.save_table("copies", copies)
-    if "tables/matches.csv" in run.outputs:  # programs for releases do not ask for it
-        matches = matches_table(run)
-        strongest = matches.dropna(subset="score").sort_values(["memorized", "flagged", "score"], ascending=False)
-        run.save_table("matches", matches, strongest)
+    matches = matches_table(run)
+    strongest = matches.dropna(subset="score").sort_values(["memorized", "flagged", "score"], ascending=False)
+    run.save_table("matches", matches, strongest)
     if "tables/versions.csv" in run.outputs:
         run.save_table("versions", versions_table(run))
     found = save_training_clips(run, Path(run.made("tables/clips.csv")))

@@ -13,7 +13,6 @@ import pandas as pd
 
 from ...._base.store import save_csv, save_text
 from ...._base.text import DIRECTION_MARKS, as_markdown
-from ...._compat.latex import usable_inside
 
 ROWS = 20
 """Largest number of rows of a table in Markdown and LaTeX."""
@@ -209,7 +208,7 @@ def to_latex(table: pd.DataFrame, caption: str = "", note: str = "", label: str 
         named = [rf"\caption{{{escape(caption)}}}", rf"\label{{tab:{label}}}\smallskip"]
         # LaTeX calls \sloppy in each cell, so this sets them ragged right without the package array.
         layout = rf"\centering\{font}" + r"\setlength{\tabcolsep}{3pt}\def\sloppy{\rightskip 0pt plus 1fil\relax}"
-        lines = usable_inside([r"\begin{table}", layout, *named, *lines, *below, r"\end{table}"])
+        lines = [r"\begin{table}", layout, *named, *lines, *below, r"\end{table}"]
     else:
         lines += below
     return "\n".join(lines) + "\n"

@@ -51,8 +51,6 @@ def rates_of(models: Sequence[ModelVerdict]) -> tuple[list[str], list[tuple[str,
         findings = content.get("findings")
         if findings and has_memorized:
             by_content = [_memorized(content["memorized"]), _with_baseline(findings["copies"])]
-        elif findings and has_copies:  # a verdict of 0.3.0
-            by_content = [_with_baseline(findings["copies"]), _with_baseline(findings["same_scene"])]
         else:
             by_content = [_flagged(content)]
         return by_content + [_flagged(model["motion"])] * has_motion
@@ -64,7 +62,7 @@ def rates_of(models: Sequence[ModelVerdict]) -> tuple[list[str], list[tuple[str,
             held_out = model["content"]["held_out"]
             whose = "training set" if not held_out or held_out.get("source") == "training" else "held out"
             rows.append((f"Real {things} ({f'{corpus}; ' * (len(corpora) > 1)}{whose})", True, real))
-    columns = ["Memorized", "Copies"] if has_memorized else ["Copies", "Same scene"] if has_copies else ["Content"]
+    columns = ["Memorized", "Copies"] if has_memorized else ["Content"]
     return [*columns, *["Motion"] * has_motion], rows
 
 

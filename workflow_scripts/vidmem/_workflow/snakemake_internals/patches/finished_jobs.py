@@ -1,7 +1,7 @@
-"""Results of an earlier release, and results that were copied here, count as finished if they still hold.
+"""Results that were copied here count as finished if they still hold.
 
-Snakemake alone repeats a job whose parameters are only worded differently now. It also keeps any file without a record,
-whatever parameters made it. _workflow/reruns/finished.py decides which results hold.
+Snakemake alone keeps any file without a record, whatever parameters made it. _workflow/reruns/finished.py decides which
+results hold.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from ..plan import Job
         "snakemake.persistence": ["ParamsChange(only_old, only_new, files)"],
         "snakemake.persistence:PersistenceBase": ["has_metadata(self, job)", "params_changed(self, job, file)"],
     },
-    without="The run stops before it would repeat costly results of an earlier release, or keep outdated ones.",
+    without="The run stops before it would repeat costly results, or keep outdated ones.",
 )
 def keep_finished_jobs(workflow: Any, has_changed: Callable[[Job], bool]) -> None:
     """Let `has_changed` decide whether the existing outputs of a job were made with other parameters."""

@@ -35,7 +35,6 @@ LONGEST = 120_000
 def submit_job_arrays(workflow: Any) -> None:
     """Submit the jobs that are ready as arrays, also those of rules that an earlier profile does not name."""
     submit_parts()
-    workflow.executor_settings.array_jobs = with_whole_videos(workflow.executor_settings.array_jobs)
 
 
 @patch(uses={"snakemake.workflow:Workflow": ["executor_settings"]}, without="Add --slurm-array-jobs none.")
@@ -81,32 +80,3 @@ def tasks_that_fit(commands: Sequence[bytes]) -> int:
     """
     entry = max(2 * len(zlib.compress(command, level=9)) for command in commands) + len('"1000": "", ')
     return max(1, (LONGEST - max(map(len, commands))) * 3 // 4 // entry)
-
-
-_REPLACED = {
-    "read_videos": "read_features",
-    "read_samples": "read_generated",
-    "flow_videos": "compute_flow",
-    "search_videos": "search_content",
-    "search_negatives": "search_content",
-    "search_real_motion": "search_motion",
-    "verify_matches": "search_content",
-    "read_training_frames": "read_corpus",
-    "search_duplicates": "search_content",
-    "scan_motion": "search_motion",
-    "search_controls": "search_content",
-    "compare_captions": "fill_index",
-    "pool_clips": "fill_index",
-    "link_clips": "fill_index",
-}
-"""Rule that releases did not have -> the rule that it replaces or follows."""
-
-
-def with_whole_videos(arrays: str | None) -> str | None:
-    """The rules that are submitted as job arrays, with those of whole videos. Profiles of releases do not name them.
-
-    >>> with_whole_videos("make_controls, compute_flow"), with_whole_videos(None)
-    ('make_controls,compute_flow,flow_videos', None)
-    """
-    named = (arrays or "").replace(" ", "").split(",")
-    return arrays and ",".join([*named, *(rule for rule, replaced in _REPLACED.items() if replaced in named)])

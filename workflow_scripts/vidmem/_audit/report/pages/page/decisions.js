@@ -79,11 +79,11 @@ const openDecisions = (labels, stem, onChange) => {
     ofTab.set(HISTORY, history);
   };
 
-  // Pages of vidmem 0.3.0 kept all changes under one key, as name: [word of the file, new word].
-  const adoptReleasedChanges = () => {
+  // A browser may have stored all changes of a page under one key, as name: [word of the file, new word].
+  const adoptStoredChanges = () => {
     const key = `vidmem decisions ${location.pathname}`;
-    const released = Object.entries(shared.get(key) || {}).filter(([name]) => !changes.has(name));
-    const adopted = new Map(released.map(([name, [was, word]]) => [name, {word, overrides: [was], id: newId()}]));
+    const stored = Object.entries(shared.get(key) || {}).filter(([name]) => !changes.has(name));
+    const adopted = new Map(stored.map(([name, [was, word]]) => [name, {word, overrides: [was], id: newId()}]));
     adopted.forEach((change, name) => shared.set(CHANGE + name, change));
     const steps = (shared.get(`undo of ${key}`) || []).filter(([, name]) => adopted.has(name));
     const stepOf = ([pair, name, wordBefore]) => ({pair, name, wordBefore, id: adopted.get(name).id, idBefore: adopted.get(name).id});
@@ -101,7 +101,7 @@ const openDecisions = (labels, stem, onChange) => {
     if (!isInFile && (change.isApplied || !change.overrides.includes(givenWord(name)))) shared.remove(CHANGE + name);
   });
   readChanges();
-  adoptReleasedChanges();
+  adoptStoredChanges();
   readChanges();
   settleChanges();
   readChanges();

@@ -193,15 +193,9 @@ class Player {
     return !PLAYS_H264 && !this.isSource && !this.element && (this.side.seconds > 0 || this.preview?.frames > 1);
   }
 
-  // Programs for releases give one preview with both sides, of which `part` names one half.
-  get part() {
-    return this.isSource ? undefined : this.preview?.part;
-  }
-
   get size() {
     const {element} = this;
-    const width = element?.videoWidth || element?.naturalWidth || 0;
-    return [this.part ? width / 2 : width, element?.videoHeight || element?.naturalHeight];
+    return [element?.videoWidth || element?.naturalWidth || 0, element?.videoHeight || element?.naturalHeight];
   }
 
   get isReady() {
@@ -259,6 +253,6 @@ class Player {
     context.setTransform(context.canvas.width, 0, 0, context.canvas.height, 0, 0);
     if (warp) context.transform(...warp);
     context.imageSmoothingEnabled = height > 64;  // small clips keep their pixels
-    context.drawImage(this.element, this.part === 2 ? width : 0, 0, width, height, 0, 0, 1, 1);
+    context.drawImage(this.element, 0, 0, width, height, 0, 0, 1, 1);
   }
 }

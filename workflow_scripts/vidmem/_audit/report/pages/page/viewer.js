@@ -204,8 +204,7 @@ const startViewer = (pairs, videos, labels, stem = "decisions") => {
   const show = (pair, time) => {
     for (const player of state.players) player.close();
     const isNew = time === undefined, media = videos[pair.key] || {};
-    // Programs for releases give one video with both sides.
-    const previews = media.sides || (media.address ? [1, 2].map((part) => ({...media, part, frames: 16, first_s: pair.span[part - 1] - media.first / media.fps})) : []);
+    const previews = media.sides || [];
     if (state.mode === "flow" && !previews.some((one) => one.flow)) state.mode = "side";
     Object.assign(state, {pair, players: [], time: isNew ? pair.span[2] / 2 : time});
     if (isNew) {
