@@ -16,6 +16,7 @@ dependencies:
       - pillow==13.0.0
       - pillow_heif==1.9.0
       - platformdirs==4.14.7
+      - protobuf==7.36.2
       - psutil==7.2.2
       - pyarrow==26.0.1
       - PyYAML==6.0.3
@@ -25,3 +26,4 @@ dependencies:
       - snakemake==9.27.1
       - snakemake-executor-plugin-slurm==2.8.0
       - threadpoolctl==3.8.0
+      - tifffile==2026.3.3

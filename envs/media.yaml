@@ -30,3 +30,4 @@ dependencies:
       - seaborn==0.13.2
       - snakemake==9.27.1
       - threadpoolctl==3.8.0
+      - tifffile==2026.3.3

@@ -26,3 +26,4 @@ dependencies:
       - scipy==1.17.1
       - snakemake==9.27.1
       - threadpoolctl==3.8.0
+      - tifffile==2026.3.3

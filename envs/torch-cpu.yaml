@@ -36,5 +36,6 @@ dependencies:
       - sentencepiece==0.2.3
       - snakemake==9.27.1
       - threadpoolctl==3.8.0
+      - tifffile==2026.3.3
       - tokenizers==0.23.3
       - transformers==5.23.0

@@ -34,6 +34,7 @@ dependencies:
       - sentencepiece==0.2.3
       - snakemake==9.27.1
       - threadpoolctl==3.8.0
+      - tifffile==2026.3.3
       - tokenizers==0.23.3
       - torch==2.13.0
       - torchvision==0.28.0

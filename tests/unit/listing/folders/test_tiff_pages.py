@@ -1,4 +1,4 @@
-"""Every page of a TIFF is an item, and what is not read is named. tifffile is the independent writer."""
+"""Every page of a TIFF is an item, and what is not read is named."""
 
 import hashlib
 import io
@@ -24,8 +24,8 @@ from vidmem._listing.source_names import File, named_sources
 from vidmem._listing.whole_file import file_items
 from vidmem._video.decode import read_image
 from vidmem._video.images import scaled
-from vidmem._video.tiff_directories import Tiff
 from vidmem._video.tiff_extraction import page_file
+from vidmem._video.tiff_headers import read_span
 from vidmem._video.tiff_pages import stack_of
 from vidmem.errors import ClipError
 
@@ -176,6 +176,37 @@ def test_a_circle_and_a_damaged_page_are_named(tmp_path):
     assert len(footage(tmp_path)) == 4
 
 
+def test_a_long_circle_is_named():
+    file = bytearray(tiff(np.zeros((150, 16, 16), np.uint8)))
+    with tifffile.TiffFile(io.BytesIO(file)) as opened:
+        struct.pack_into("<I", file, opened.pages.next_page_offset, opened.pages[120].offset)
+    stack = stack_of(bytes(file))
+    assert len(stack.pages) == 150
+    assert "circle" in stack.fault
+
+
+@pytest.mark.parametrize(("tag", "is_needed"), [("SampleFormat", True), ("XResolution", False)])
+def test_a_lost_tag_is_named_if_the_pixels_depend_on_it(tag, is_needed, caplog):
+    file = bytearray(tiff(COLOUR[0].astype(np.int16), photometric="rgb"))
+    with tifffile.TiffFile(io.BytesIO(file)) as opened:
+        struct.pack_into("<I", file, opened.pages.first.tags[tag].offset + 8, len(file))
+    assert bool(stack_of(bytes(file)).fault) == is_needed
+    assert not caplog.records
+    tifffile.TiffFile(io.BytesIO(file))
+    assert caplog.records
+
+
+def test_a_huge_tag_is_refused(monkeypatch):
+    monkeypatch.setattr("vidmem._video.tiff_headers.MAX_TAG_BYTES", 1000)
+    assert not stack_of(tiff(description="a" * 900)).fault
+    assert "a tag has more than" in stack_of(tiff(description="a" * 1100)).fault
+
+
+def test_the_bytes_of_a_page_stay_because_stored_audits_have_their_fingerprint():
+    file = tiff(np.arange(2 * 4 * 20, dtype=np.uint16).reshape(2, 4, 20), byteorder="<", rowsperstrip=2)
+    assert hashlib.md5(page_file(file, stack_of(file).pages[1])).hexdigest() == "925345519a6c43159372446ac5c4f8d0"
+
+
 def test_an_image_whose_rows_became_pages_is_named(tmp_path):
     assert listed(fill(tmp_path, {"a.tif": tiff(GREY.transpose(1, 2, 0))}))["a.tif"].problem.startswith(UNREAD)
 
@@ -200,13 +231,17 @@ def test_damaged_headers_raise_only_clip_errors(form, monkeypatch):
 
 
 @pytest.mark.parametrize("options", [{}, {"volumetric": True}, {"volumetric": True, "tile": (100, 32, 32)}])
-def test_reading_all_pages_reads_the_file_about_once(options, monkeypatch):
+def test_reading_all_pages_reads_their_pixels_once(options, monkeypatch):
     file = tiff(np.zeros((200, 32, 32), np.uint8), **options)
     sizes = []
-    original = Tiff.read
-    monkeypatch.setattr(Tiff, "read", lambda self, offset, size: sizes.append(size) or original(self, offset, size))
+
+    def counted(opened, offset, size):
+        sizes.append(size)
+        return read_span(opened, offset, size)
+
+    monkeypatch.setattr("vidmem._video.tiff_extraction.read_span", counted)
     assert len([page_file(file, page) for page in stack_of(file).pages]) == 200
-    assert sum(sizes) < 1.5 * len(file)
+    assert sum(sizes) == 200 * 32 * 32
 
 
 def test_further_images_that_are_not_read_are_named(tmp_path):

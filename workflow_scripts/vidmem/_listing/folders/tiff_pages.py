@@ -1,10 +1,7 @@
-"""Make an item of each page of a TIFF stack. The pages of one file are one training source. Standard library only.
+"""Make an item of each page of a TIFF stack. The pages of one file are one training source.
 
-Special cases:
-    * The pages of a TIFF are not joined into one training source if they make up over three quarters of the training data.
-    * A list of files may name a stack, too.
-    * A damaged page counts as not read, and the other pages are compared. The same holds if the chain of pages breaks off or
-      runs in a circle.
+A damaged page counts as not read, and the other pages are compared. The same holds if the chain of pages breaks off or
+runs in a circle.
 """
 
 from __future__ import annotations
