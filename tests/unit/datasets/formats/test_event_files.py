@@ -2,6 +2,8 @@
 
 import shutil
 import struct
+import subprocess
+import sys
 import tracemalloc
 
 import numpy as np
@@ -9,8 +11,9 @@ import pytest
 from PIL import Image
 
 from event_logs import EVENTS, GOLDEN, SCALARS, TENSORFLOW, TORCH, record_ends
-from trainer_folders import POINTER, encoded, fill, footage, listed, view
-from vidmem._datasets.formats.event_files import list_images
+from trainer_folders import POINTER, encoded, fill, footage, listed, read_all, view
+from vidmem._datasets.formats.event_files import _images_in, list_images
+from vidmem._datasets.formats.event_messages import parse_event
 from vidmem._datasets.items.item import UNREAD
 from vidmem._datasets.items.roles import NO_FOOTAGE, REAL_BESIDE_SAMPLES
 from vidmem._datasets.reading import Wanted
@@ -20,6 +23,8 @@ from vidmem.errors import ClipError
 
 PIXELS = np.asarray(Image.open(GOLDEN / "pixels.png")).reshape(8, 48, 48, 3)
 ENDS = record_ends(TORCH)
+SECOND_PNG = TENSORFLOW.rindex(b"\x89PNG")
+"""Before it stand the key of its field, and its length in two bytes."""
 
 
 def model(path, **keys):
@@ -84,6 +89,7 @@ DAMAGED = {
     "wrong length": (TORCH[: ENDS[2]] + b"\1\1" + TORCH[ENDS[2] + 2 :], 1),
     "zeros for the rest": (TORCH[: ENDS[2]].ljust(len(TORCH), b"\0"), 1),
     "zeros in a record": (TORCH[: ENDS[2] + 12] + bytes(200) + TORCH[ENDS[2] + 212 :], 4),
+    "an unknown field in a batch": (TENSORFLOW[: SECOND_PNG - 3] + b"\x7a" + TENSORFLOW[SECOND_PNG - 2 :], 1),
     "no checksums": (struct.pack("<QI", 5000, 0) + encoded(PIXELS[0]), 0),
     "image in a text": (SCALARS.replace(b"Samples are saved", b"/9j/4AAQSkZJRgABA"), 0),
     "pointer": (POINTER, 0),
@@ -95,6 +101,29 @@ def test_images_that_are_left_count_as_unread(tmp_path, case):
     content, n_read = DAMAGED[case]
     assert len(unread(fill(tmp_path, {EVENTS: content}))) == 1
     assert len(footage(tmp_path, of_samples=True)) == n_read
+
+
+def test_an_image_of_a_batch_with_a_damaged_start_is_listed(tmp_path):
+    fill(tmp_path, {EVENTS: TENSORFLOW[:SECOND_PNG] + b"\0" + TENSORFLOW[SECOND_PNG + 1 :]})
+    rows = read_all(tmp_path, of_samples=True).values()
+    assert [row["status"] for row, _ in rows] == ["ok", "undecodable"]
+
+
+def test_equal_images_of_a_batch_have_places_of_their_own():
+    event = parse_event(b"")
+    event.summary.value.add(tag=b"samples").tensor.string_val.extend([encoded(PIXELS[0])] * 2)
+    record = event.SerializeToString()
+    first, second = _images_in(record, 0)
+    assert first.offset + first.size < second.offset == len(record) - second.size
+
+
+def test_listing_imports_no_torch(root):
+    program = (
+        "import pathlib, sys; from vidmem._datasets.formats.event_files import list_images;"
+        "print(len(list_images(pathlib.Path(sys.argv[1])).images), 'torch' in sys.modules)"
+    )
+    command = [sys.executable, "-c", program, GOLDEN / "torch.tfevents"]
+    assert subprocess.check_output(command, cwd=root / "workflow_scripts", text=True) == "5 False\n"
 
 
 def test_an_event_file_in_an_archive_is_unread_if_it_has_images(tmp_path):

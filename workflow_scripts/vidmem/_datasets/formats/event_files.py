@@ -1,10 +1,7 @@
-"""The images in TensorBoard's event files, read where they lie. Standard library only.
+"""The images in TensorBoard's event files, read where they lie.
 
 A file is a series of records: a length, its checksum, an Event as a protocol buffer, and its checksum.
-Source: record_writer.py, event.proto, summary.proto and tensor.proto of TensorBoard.
-
-Special cases:
-    * The checksums of the records' lengths are verified, but not those of their contents.
+Only the checksums of the lengths are verified. Source: record_writer.py of TensorBoard.
 """
 
 from __future__ import annotations
@@ -13,7 +10,6 @@ import os
 import re
 import struct
 import zlib
-from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from functools import lru_cache
@@ -26,6 +22,7 @@ from ..._base.reasons import Code, Reason, code_of
 from ..._video.files import LOADING, check_file, check_readable, state_of
 from ...errors import ClipError
 from .embedded import embeds_images, shows_images
+from .event_messages import parse_event
 
 HEADER_BYTES = 12
 CHECKSUM_BYTES = 4
@@ -34,18 +31,10 @@ LARGEST_RECORD = 10**9
 SCALAR_BYTES = 256
 """A shorter record is parsed only if an image begins in it. A training logs millions of scalars."""
 IMAGE_START = re.compile(rb"\x89PNG|\xff\xd8\xff|GIF8[79]a")
+PNG_END = b"IEND\xaeB`\x82"
+"""A string that ends so is an image, even if its start is damaged."""
 ENDINGS = {0xFF: ".jpg", ord("G"): ".gif"}
 """First byte of an image that is no PNG -> the ending of its name."""
-
-# Numbers of the fields of the protocol buffers.
-EVENT_STEP = 2
-EVENT_SUMMARY = 5
-SUMMARY_VALUE = 1
-VALUE_TAG = 1
-VALUE_IMAGE = 4
-VALUE_TENSOR = 8
-IMAGE_ENCODED = 4
-TENSOR_STRINGS = 8
 
 DAMAGED = "the rest of a damaged event file: copy it again"
 CUT_OFF = "the last record of an event file that is cut off, or still being written"
@@ -154,10 +143,19 @@ def _read_on(file: BinaryIO, size: int, earlier: Logged) -> Logged:
                 found = []
                 has_unknown |= bool(images)
             images += found
-            has_unknown |= not found and shows_images(record)
+            has_unknown |= any(map(shows_images, _between(found, record, start)))
     problem = UNKNOWN if has_unknown else _problem_of_rest(file, end, size, bool(images))
     file.seek(end)
     return Logged(tuple(images), problem)
+
+
+def _between(images: list[LoggedImage], record: bytes, offset: int) -> Iterator[bytes]:
+    """The parts of a record that lie outside its images. Damage may have made an unknown field of a further image."""
+    position = 0
+    for image in images:
+        yield record[position : image.offset - offset]
+        position = image.offset - offset + image.size
+    yield record[position:]
 
 
 def _problem_of_rest(file: BinaryIO, end: int, size: int, has_images: bool) -> str:
@@ -191,49 +189,14 @@ def _stated_length(header: bytes) -> int | None:
 
 def _images_in(record: bytes, offset: int) -> Iterator[LoggedImage]:
     """The images of an Event that lies at an offset of its file. Raises ValueError if it is no protocol buffer."""
-    event = _message_fields(record, [slice(0, len(record))])
-    step = _varint(record, event[EVENT_STEP][-1].start)[0] if event[EVENT_STEP] else 0
-    if step >= 2**63:
-        step -= 2**64
-    for span in _message_fields(record, event[EVENT_SUMMARY])[SUMMARY_VALUE]:
-        value = _message_fields(record, [span])
-        tag = b"".join(record[text] for text in value[VALUE_TAG]).decode(errors="replace")
-        encoded = _message_fields(record, value[VALUE_IMAGE])[IMAGE_ENCODED][-1:]
+    event = parse_event(record)
+    position = 0
+    for value in event.summary.value:
+        tag = value.tag.decode(errors="replace")
         # A writer may name the plugin only with the first tensor of a tag, so the strings themselves decide.
-        strings = _message_fields(record, value[VALUE_TENSOR])[TENSOR_STRINGS]
-        encoded += [text for text in strings if IMAGE_START.match(record, text.start, text.stop)]
-        for image in encoded:
-            if content := memoryview(record)[image]:
-                ending = ENDINGS.get(content[0], ".png")
-                yield LoggedImage(tag, step, ending, offset + image.start, len(content), zlib.crc32(content))
-
-
-def _message_fields(record: bytes, messages: list[slice]) -> defaultdict[int, list[slice]]:
-    """Number of each field of some messages in a record -> where its values lie."""
-    found = defaultdict[int, list[slice]](list)
-    for message in messages:
-        position = message.start
-        while position < message.stop:
-            key, start = _varint(record, position)
-            number, wire_type = divmod(key, 8)
-            if wire_type == 0:
-                position = _varint(record, start)[1]
-            elif wire_type == 2:
-                length, start = _varint(record, start)
-                position = start + length
-            else:
-                position = start + (8 if wire_type == 1 else 4)
-            if not number or wire_type not in (0, 1, 2, 5) or position > message.stop:
-                raise ValueError("no field of a protocol buffer")
-            found[number].append(slice(start, position))
-    return found
-
-
-def _varint(record: bytes, position: int) -> tuple[int, int]:
-    """The number that begins at a position, and the position behind it."""
-    number = 0
-    for index, byte in enumerate(record[position : position + 10]):
-        number |= (byte & 0x7F) << (7 * index)
-        if byte < 0x80:
-            return number, position + index + 1
-    raise ValueError("a number without an end")
+        strings = [text for text in value.tensor.string_val if IMAGE_START.match(text) or text.endswith(PNG_END)]
+        for content in filter(None, [value.image.encoded_image_string, *strings]):
+            position = record.index(content, position)  # protobuf does not tell where a value lies
+            ending = ENDINGS.get(content[0], ".png")
+            yield LoggedImage(tag, event.step, ending, offset + position, len(content), zlib.crc32(content))
+            position += len(content)
