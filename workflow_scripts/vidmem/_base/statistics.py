@@ -118,16 +118,15 @@ def wilson_interval(rate: float, size: float, level: float) -> Interval:
 def auc(positive: np.ndarray, negative: np.ndarray) -> float:
     """Area under the ROC curve: the chance that a positive scores higher than a negative; a tie counts half.
 
+    It is NaN if a class is empty, or if a score is NaN.
+
     >>> auc(np.array([2.0, 3.0]), np.array([1.0, 2.0]))
     0.875
     """
     positive, negative = np.asarray(positive, float), np.asarray(negative, float)
     if not len(positive) or not len(negative):
         return float("nan")
-    if np.isnan(positive).any() or np.isnan(negative).any():
-        return float("nan")
-    ordered = np.sort(negative)
-    wins = sum(np.searchsorted(ordered, positive, side).sum() for side in ("left", "right")) / 2
+    wins = scipy.stats.mannwhitneyu(positive, negative, method="asymptotic").statistic
     return float(wins / (len(positive) * len(negative)))
 
 
