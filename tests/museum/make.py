@@ -48,6 +48,8 @@ from small_data import CAPTIONS, laion, write_rows
 from training_sets import write_set
 
 MUSEUM = Path(__file__).parent
+LAST_RELEASE = "c2e243a0"
+"""The runs of this release go on. Those of all others only open."""
 SECTIONS = ("content", "motion")
 SNAKEMAKE = [sys.executable, "-m", "snakemake", "--cores", "all", "--configfile", "museum.yaml", "--replace-workflow-config"]
 PACKED = ("museum.yaml", "museum/**/*", "results/museum/**/*", ".snakemake/metadata/**/*")

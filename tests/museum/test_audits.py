@@ -1,4 +1,4 @@
-"""Finished audits of the released states open: what took long is not made again, and the scores are the same."""
+"""An audit of the last release goes on, also as a copy: what took long is not made again, and the scores are the same."""
 
 import os
 import random
@@ -12,11 +12,9 @@ import pandas as pd
 import pytest
 import yaml
 
-from museum.make import MUSEUM, UNFINISHED, releases_in, unpack
-from sweeps import slow_except
+from museum.make import LAST_RELEASE, MUSEUM, UNFINISHED, unpack
 from vidmem._weights.fetch import WEIGHTS
 
-EXHIBITS = releases_in("audits")
 CALL = ("--configfile", "museum.yaml")
 LONG = {
     "read_corpus", "read_features", "describe_frames", "compute_flow", "generate_clips", "read_generated", "probe_guidance",
@@ -26,9 +24,9 @@ LONG = {
 """Rules whose jobs take long in a large audit, and rules that these wait for."""
 
 
-def opened(release: str, project: Path) -> Path:
-    """A checkout of today with the results of a release. The weights have their hash, and a later date."""
-    unpack(MUSEUM / f"audits/{release}.tar.xz", project)
+def opened(project: Path) -> Path:
+    """A checkout of today with the results of the last release. The weights have their hash, and a later date."""
+    unpack(MUSEUM / f"audits/{LAST_RELEASE}.tar.xz", project)
     return project
 
 
@@ -44,9 +42,8 @@ def long_jobs(jobs: set[tuple[str, str]]) -> set[tuple[str, str]]:
     return {(rule, output) for rule, output in jobs if rule in LONG and "/controls-" not in output}
 
 
-@pytest.mark.parametrize("release", slow_except(EXHIBITS, "c2f3d33", "b8fa1d5", "22ea0ed", "c2e243a0"))
-def test_a_finished_audit_is_taken_over(release, project, run):
-    folder = opened(release, project())
+def test_a_finished_audit_is_taken_over(project, run):
+    folder = opened(project())
     jobs = planned(run, folder)
     assert long_jobs(jobs) == set()
     assert len(jobs) > 5
@@ -66,9 +63,8 @@ def copied(folder: Path, project: Path) -> Path:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("release", EXHIBITS)
-def test_results_that_were_copied_into_a_fresh_checkout_are_taken_over(release, project, run):
-    folder = copied(opened(release, project()), project())
+def test_results_that_were_copied_into_a_fresh_checkout_are_taken_over(project, run):
+    folder = copied(opened(project()), project())
     assert long_jobs(planned(run, folder)) == set()
     weights = folder / "results/weights"
     weights.rename(folder / "weights")
@@ -79,7 +75,7 @@ def test_results_that_were_copied_into_a_fresh_checkout_are_taken_over(release, 
 @pytest.mark.slow
 def test_a_model_that_was_replaced_before_a_copy_generates_again(project, run):
     """The copy keeps the dates: the record of the model is newer than its clips."""
-    folder, other = opened("653d54d", project()), project()
+    folder, other = opened(project()), project()
     scheduler = folder / "reference_models/text-to-video/scheduler/scheduler_config.json"
     scheduler.write_text(scheduler.read_text().replace("beta_end", "beta_last"))
     run(folder, "--cores", "1", *CALL, "--", "fetch")
@@ -90,7 +86,7 @@ def test_a_model_that_was_replaced_before_a_copy_generates_again(project, run):
 
 
 def test_other_weights_are_fetched(project, run):
-    folder = opened("653d54d", project())
+    folder = opened(project())
     own = {"weights": {"sscd_int8": {"path": "own.onnx", "sha256": "0" * 64}}}
     (folder / "museum.yaml").write_text(yaml.safe_dump(yaml.safe_load((folder / "museum.yaml").read_text()) | own))
     assert ("fetch_weights", "results/weights/sscd_int8") in planned(run, folder)
@@ -99,12 +95,13 @@ def test_other_weights_are_fetched(project, run):
 @pytest.mark.slow
 def test_weights_count_by_their_hash(project, run):
     """The copy keeps its dates. Its weights are a new file with the same bytes; then they have other bytes and an old date."""
-    folder, other = opened("b8fa1d5", project()), project()
+    folder, other = opened(project()), project()
     for name in ("museum.yaml", "museum", "results/museum"):
         subprocess.run(["cp", "-a", "-T", folder / name, other / name], check=True)
     (other / "results/weights").unlink()
     shutil.copytree(folder / "results/weights", other / "results/weights", copy_function=shutil.copyfile)
     weights = other / "results/weights/sscd_int8"
+    (other / "results/museum/inputs.json").unlink()
     for noted in (False, True):
         assert (other / "results/museum/inputs.json").exists() == noted
         assert long_jobs(planned(run, other)) == set()
@@ -116,7 +113,7 @@ def test_weights_count_by_their_hash(project, run):
     (other / "museum.yaml").write_text(
         yaml.safe_dump(yaml.safe_load((other / "museum.yaml").read_text()) | own, sort_keys=False)
     )
-    for _ in ("by the note of the run", "by the tables of a release"):
+    for _ in ("by the note of the run", "by its tables"):
         assert {rule for rule, _ in long_jobs(planned(run, other))} >= {"describe_frames"}
         assert "generate_clips" not in {rule for rule, _ in planned(run, other)}
         (other / "results/museum/inputs.json").unlink(missing_ok=True)
@@ -124,7 +121,7 @@ def test_weights_count_by_their_hash(project, run):
 
 @pytest.mark.slow
 def test_a_fetch_of_other_weights_does_not_make_old_results_theirs(project, run):
-    folder = opened("b8fa1d5", project())
+    folder = opened(project())
     other_weights = (folder / "results/weights/sscd_distilled").resolve()
     (folder / "results/weights").unlink()
     own = {"weights": {"sscd_int8": {"path": str(other_weights), "sha256": WEIGHTS["sscd_distilled"].sha256}}}
@@ -140,7 +137,7 @@ def test_a_fetch_of_other_weights_does_not_make_old_results_theirs(project, run)
 
 @pytest.mark.slow
 def test_what_is_out_of_date_stays_so_if_it_is_not_asked_for(project, run):
-    folder = opened("653d54d", project())
+    folder = opened(project())
     run(folder, "--cores", "2", *CALL, "--", "results/museum/thresholds.json")
     (folder / "museum.yaml").write_text((folder / "museum.yaml").read_text().replace("threshold: 0.5", "threshold: 0.9"))
     before = planned(run, folder)
@@ -149,9 +146,8 @@ def test_what_is_out_of_date_stays_so_if_it_is_not_asked_for(project, run):
     assert ("write_thresholds", "results/museum/thresholds.json") in before & planned(run, folder)
 
 
-@pytest.mark.parametrize("release", slow_except(EXHIBITS, "c2f3d33", "c2e243a0"))
-def test_another_setting_makes_again_what_depends_on_it(release, project, run):
-    folder = opened(release, project())
+def test_another_setting_makes_again_what_depends_on_it(project, run):
+    folder = opened(project())
     shutil.rmtree(folder / ".snakemake")
     text = (folder / "museum.yaml").read_text()
     assert "steps: 5" in text
@@ -162,14 +158,13 @@ def test_another_setting_makes_again_what_depends_on_it(release, project, run):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("release", EXHIBITS)
-def test_what_a_killed_run_left_goes_on(release, project, run):
+def test_what_a_killed_run_left_goes_on(project, run):
     """Four of six clips were generated, and an inversion had passed its first check."""
-    folder = opened(release, project())
+    folder = opened(project())
     results = folder / "results/museum"
     for path in [*(results / "data/generated-text").glob("0.*"), *(results / "inversion/pixels").glob("0.*")]:
         path.unlink()
-    unpack(MUSEUM / f"unfinished/{release}.tar.xz", folder)
+    unpack(MUSEUM / f"unfinished/{LAST_RELEASE}.tar.xz", folder)
     ended = run(folder, "--cores", "2", *CALL, "--", *(f"results/museum/{target}" for target in UNFINISHED))
     assert ended.returncode == 0, ended.text[-3000:]
     assert "generate: 2 done" in (results / "logs/generate_clips/text.0.log").read_text()
@@ -177,9 +172,8 @@ def test_what_a_killed_run_left_goes_on(release, project, run):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("release", EXHIBITS)
-def test_a_finished_audit_keeps_its_scores(release, project, run):
-    folder = opened(release, project())
+def test_a_finished_audit_keeps_its_scores(project, run):
+    folder = opened(project())
     scores = folder / "results/museum/scores/generated-text.parquet"
     before = pd.read_parquet(scores)
     ended = run(folder, "--cores", "2", *CALL)
@@ -188,9 +182,5 @@ def test_a_finished_audit_keeps_its_scores(release, project, run):
     keys = ["clip_id", "metric", "match"]
     both = before.merge(after, on=keys, suffixes=("", "_now"))
     assert len(both) == len(before)
-    if release == "b8fa1d5":  # stored by a CPU that rounded one vector of a cropped view to below EPSILON; 653d54d has it right
-        both["value"] = both["value"].mask((both["value"] - 0.038498).abs() < 1e-6, 0.0391535)
     pd.testing.assert_series_equal(both["value"], both["value_now"], check_names=False, atol=1e-6)
-    advice = re.search(r"inversion pixels were begun by an earlier version.* --cores all --forcerun invert_images", ended.text)
-    assert bool(advice) == (release != "c2e243a0")  # the others stored inversions under another test
     assert planned(run, folder) == set()

@@ -1,4 +1,4 @@
-"""A search for duplicates and a split that a release made go on with the same command, and keep their answers."""
+"""The split of any release keeps its sides, and the last release's search for duplicates goes on."""
 
 import contextlib
 import shutil
@@ -7,10 +7,9 @@ import pandas as pd
 import pytest
 
 import vidmem
-from museum.make import DUPLICATES, MUSEUM, SPLIT, releases_in, unpack, write_photograph
-from sweeps import slow_except
+from command_calls import snakemake_call
+from museum.make import DUPLICATES, LAST_RELEASE, MUSEUM, SPLIT, releases_in, unpack, write_photograph
 from training_sets import contents
-from vidmem._cli.command import snakemake_call
 
 FAST = {"descriptors": "sscd-distilled-160", "progress": False}
 RESULTS = "results/footage-duplicates"
@@ -38,9 +37,8 @@ def sides_in(split):
     return pd.read_csv(split / "split.csv").set_index("file")["side"].to_dict()
 
 
-@pytest.mark.parametrize("release", slow_except(releases_in("duplicates"), "22ea0ed", "fb8af33a"))
-def test_a_search_for_duplicates_reads_no_video_again(release, opened, run):
-    folder = opened("duplicates", release)
+def test_a_search_for_duplicates_reads_no_video_again(opened, run):
+    folder = opened("splits", LAST_RELEASE)
     planned = run(folder, *call(folder, *DUPLICATES, "-n", "--quiet", "host")).text
     assert "rule write_duplicates:" in planned  # the exhibit has no page
     assert "rule read_videos:" not in planned
@@ -50,11 +48,11 @@ def test_a_search_for_duplicates_reads_no_video_again(release, opened, run):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("release", releases_in("duplicates"))
-def test_a_search_for_duplicates_keeps_its_answers(release, opened, run):
+def test_a_new_search_for_duplicates_gives_the_stored_answers(release, opened, run):
     folder = opened("duplicates", release)
-    before = shutil.copytree(folder / RESULTS, folder / "before")
-    run(folder, *call(folder, *DUPLICATES, "--forcerun", "search_duplicates"))
-    after = folder / RESULTS
+    before = folder / RESULTS
+    run(folder, *call(folder, *DUPLICATES, "--name", "again"))
+    after = folder / "results/again"
     assert (after / "duplicates.html").is_file()
     assert (after / "keep.txt").read_text() == (before / "keep.txt").read_text()
     assert {*pd.read_csv(before / "pairs.csv")["relation"]} >= {"duplicate", "overlap"}
@@ -70,7 +68,7 @@ def test_a_split_goes_on_with_added_files(release, opened, run):
     before = sides_in(folder / "data")
     write_photograph("hubble_deep_field", folder / "footage/stars.jpg")
     shutil.copy(folder / "footage/other.mp4", folder / "footage/again.mp4")
-    run(folder, *call(folder, *SPLIT))
+    run(folder, *call(folder, *SPLIT, *["--name", "again"] * (release != LAST_RELEASE)))
     after = sides_in(folder / "data")
     assert {name: after[name] for name in before} == before
     assert after["again.mp4"] == "left out"

@@ -1,4 +1,4 @@
-"""An inversion that a release stored is resumed by the same command: no item is inverted again, and the scores stay."""
+"""An inversion that the last release stored is resumed by the same command: no item is inverted again, and the scores stay."""
 
 import json
 import sys
@@ -6,14 +6,13 @@ import sys
 import pandas as pd
 import pytest
 
-from museum.make import INVERT, MUSEUM, releases_in, unpack
+from museum.make import INVERT, LAST_RELEASE, MUSEUM, unpack
 from vidmem._cli.command import main
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("release", releases_in("inversions"))
-def test_it_is_resumed_with_its_scores(release, weights, user_cache, tmp_path, monkeypatch, capsys):
-    unpack(MUSEUM / f"inversions/{release}.tar.xz", tmp_path)
+def test_it_is_resumed_with_its_scores(weights, user_cache, tmp_path, monkeypatch):
+    unpack(MUSEUM / f"inversions/{LAST_RELEASE}.tar.xz", tmp_path)
     results = tmp_path / "results/inverted"
     scores = pd.read_csv(results / "invmm.csv")
     summary, model = (json.loads((results / name).read_text()) for name in ("invmm.json", "model.json"))
@@ -26,7 +25,4 @@ def test_it_is_resumed_with_its_scores(release, weights, user_cache, tmp_path, m
     pd.testing.assert_frame_equal(pd.read_csv(results / "invmm.csv")[list(scores)], scores)
     assert summary.keys() <= json.loads((results / "invmm.json").read_text()).keys()
     assert (results / "invmm.html").is_file()
-    has_verified = release == "c2e243a0"
-    assert json.loads((results / "invmm.json").read_text())["settings"]["verify"] is has_verified
-    assert ("To compute them again, delete results/inverted/inversions" in capsys.readouterr().out) is not has_verified
     assert list(results.glob("earlier-*")) == []

@@ -1,6 +1,7 @@
-"""The gate compares released verdicts of another processor or rule, and refuses those of other training data."""
+"""The gate compares the verdict of any release, says if the method has changed, and refuses other training data."""
 
 import json
+import sys
 import tarfile
 from functools import cache
 
@@ -8,8 +9,10 @@ import pytest
 
 from museum.make import MUSEUM, releases_in
 from refusals import refused
-from vidmem._compat.formats import current_verdict
+from vidmem._cli.command import main
+from vidmem._records.verdict import METHOD
 from vidmem._tools.gate.comparison import compare_verdicts
+from vidmem._upgrade.verdicts import upgraded_verdict
 
 WHOLE = [f"{kind}/{release}" for kind in ("folders", "checkpoints", "first_pass") for release in releases_in(kind)]
 WINDOWS = [f"{kind}/{release}" for kind in ("audits", "literature") for release in releases_in(kind)]
@@ -23,7 +26,7 @@ def stored_text(exhibit):
 
 
 def released(exhibit):
-    verdict = current_verdict(json.loads(stored_text(exhibit)))
+    verdict = upgraded_verdict(json.loads(stored_text(exhibit)))
     verdict["models"].pop("elsewhere", None)  # a third of its prompts gave no sample, which the gate refuses
     return verdict
 
@@ -31,7 +34,7 @@ def released(exhibit):
 def edited(exhibit):
     """A released verdict with the digest of another processor, and its model."""
     verdict = released(exhibit)
-    verdict["provenance"] |= {"corpus_sha256": "0" * 64, "vidmem": "0.6.0"}
+    verdict["provenance"] |= {"corpus_sha256": "0" * 64, "vidmem": "0.9.0", "method": METHOD}
     return verdict, *verdict["models"].values()
 
 
@@ -56,6 +59,19 @@ def test_windows_are_compared_with_a_doubt_unless_their_files_were_hashed(exhibi
     assert ("cannot be verified" in row["note"]) == ("corpus" not in released(exhibit)["provenance"])
 
 
+@pytest.mark.parametrize("release", releases_in("audits"))
+def test_the_command_takes_each_release_and_one_line_says_that_the_method_has_changed(release, tmp_path, monkeypatch, capsys):
+    for name, exhibit in (("old", release), ("new", "c2e243a0")):
+        stored = json.loads(stored_text(f"audits/{exhibit}"))
+        del stored["models"]["elsewhere"]
+        (tmp_path / f"{name}.json").write_text(json.dumps(stored))
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(sys, "argv", ["vidmem", "gate", "old.json", "new.json"])
+    assert main() == 0
+    advice = [line for line in capsys.readouterr().out.splitlines() if "method" in line]
+    assert [line.endswith("Audit the released model again.") for line in advice] == [True] * (release != "c2e243a0")
+
+
 def test_two_releases_that_ran_on_different_processors_are_compared():
     now, before = released("audits/b8fa1d5"), released("audits/653d54d")
     assert now["provenance"]["corpus_sha256"] != before["provenance"]["corpus_sha256"]
@@ -63,9 +79,11 @@ def test_two_releases_that_ran_on_different_processors_are_compared():
 
 
 @pytest.mark.parametrize("exhibit", [name for name in WHOLE + WINDOWS if "c2f3d33" not in name])  # it counted nothing
-def test_another_number_of_items_is_refused(exhibit):
+def test_another_number_of_items_is_refused_unless_the_files_are_known_to_be_the_same(exhibit):
     now, model = edited(exhibit)
     model["training"]["n_clips"] += 1
+    now["provenance"].pop("corpus", None)
+    model.get("coverage", {}).pop("sha256", None)
     refused(lambda: gate(now, released(exhibit)), "one corpus", "numbers of training items")
 
 
@@ -73,14 +91,6 @@ def test_windows_of_longer_videos_are_refused():
     now, model = edited("audits/4ce4cb46")
     model["coverage"]["training"]["present_s"] += 10
     refused(lambda: gate(now, released("audits/4ce4cb46")), "one corpus", "seconds")
-
-
-def test_the_release_that_misstated_its_version_is_known():
-    now, model = edited(BEFORE_VERSIONS)
-    assert "of vidmem 0.5.0" in gate(now, released(BEFORE_VERSIONS))["against"]["note"]
-    model["read_as"]["training"] = ["embedded_images"]  # that would excuse another corpus of 0.4.0
-    model["coverage"]["sha256"] = "1" * 64
-    refused(lambda: gate(now, released(BEFORE_VERSIONS)), "one corpus")
 
 
 DEFINITIONS = [
@@ -93,7 +103,7 @@ DEFINITIONS = [
 
 @pytest.mark.parametrize("then", DEFINITIONS[::2])
 @pytest.mark.parametrize("today", DEFINITIONS[1::2])
-def test_the_rule_on_versions_is_named_and_may_change_the_calibration(then, today):
+def test_another_method_may_change_the_calibration(then, today):
     now, model = edited(BEFORE_VERSIONS)
     before = released(BEFORE_VERSIONS)
     model["training_sources"] |= {"n": 2, "n_versions": 2}
@@ -101,20 +111,26 @@ def test_the_rule_on_versions_is_named_and_may_change_the_calibration(then, toda
     for one, definition in ((model, today), (before["models"]["samples"], then)):
         one["content"]["definition"] = {"metric": "gsscd", "samples": "any"} | definition
     for pair in ((now, before), (before, now)):
-        assert all(row["passes"] and "are one source" in row["note"] for row in gate(*pair).values())
-    assert "rule changed" not in gate(now, now)["against"]["note"]
+        assert all(row["passes"] for row in gate(*pair).values())
 
 
 def test_copies_that_only_the_new_rule_finds_pass_among_unchanged_samples():
     now, model = edited(BEFORE_VERSIONS)
     model["content"]["verified"]["training"].append(["hidden"])
-    assert not gate(now, released(BEFORE_VERSIONS))["new_copies"]["passes"]
-    model["training_sources"]["n_versions"] = 0
     assert gate(now, released(BEFORE_VERSIONS))["new_copies"]["passes"]
     model |= {"generated_sha256": "other", "samples_sha256": "other"}
-    row = gate(now, released(BEFORE_VERSIONS))["new_copies"]
-    assert not row["passes"]
-    assert "another processor read them" in row["note"]
+    assert not gate(now, released(BEFORE_VERSIONS))["new_copies"]["passes"]
+
+
+def test_a_verdict_that_names_no_exposed_sources_excuses_only_its_copies():
+    before = released("folders/22ea0ed")
+    now, model = edited("folders/22ea0ed")
+    copied = [{"name": group[0], "samples": 1, "training": group} for group in model["content"]["verified"]["training"]]
+    model |= {"generated_sha256": "other"}
+    model["content"]["memorized"] = {"n": 4, "sources": copied}
+    assert gate(now, before)["new_sources"]["passes"]
+    copied.append({"name": "new", "samples": 1, "training": ["new"]})
+    assert not gate(now, before)["new_sources"]["passes"]
 
 
 def test_more_negatives_do_not_excuse_other_training_data():

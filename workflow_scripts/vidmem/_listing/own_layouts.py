@@ -36,7 +36,7 @@ from .folders.folder import Folder
 from .folders.media_tables import LABEL
 from .folders.tiff_pages import as_pages
 from .list_root import OTHER_ROOT, PATH, root_of_list
-from .samples.stored_samples import has_stored_samples, stored_samples
+from .stored_samples import has_stored_samples, stored_samples
 
 MOST_COPIES = 10**9
 """Copies of a clip that a list may state: more is a slip of the pen, and no table could hold it."""

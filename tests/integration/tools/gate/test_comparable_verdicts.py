@@ -8,10 +8,9 @@ import pytest
 from gate_verdicts import FEW, MANY, rows, verdict
 from refusals import refused
 from vidmem._audit.report.verdict_file import read_verdict
-from vidmem._config.completion import complete_config
+from vidmem._records.verdict import METHOD
 from vidmem._tools.gate.comparable import check_comparable, paired_models
 from vidmem._tools.gate.comparison import compare_verdicts
-from workflow_helpers import config_in
 
 
 def test_verdicts_that_do_not_compare_are_refused_by_name():
@@ -95,11 +94,39 @@ def test_a_verdict_by_cofs_is_compared_with_one_by_wofs_and_the_gate_says_so():
     refused(lambda: check_comparable(*stated, 0.9), "motion.threshold")
 
 
-def test_a_verdict_by_the_papers_equations_is_compared_with_one_of_the_released_preset(root, schema):
-    now = complete_config(config_in(root, "configs/paper-video.yaml"), schema)
-    before = complete_config(json.loads((root / "tests/museum/configs/b8fa1d5/paper-video.json").read_text()), schema)
-    now["motion"]["search"] = "pairs"
-    now, before = (defined(content=own["content"], motion=own["motion"]) for own in (now, before))
-    now["provenance"]["vidmem"] = "0.7.0"
-    told = [note.partition(";")[0] for note in notes(now, before)]
-    assert told == ["measured in another way: threshold", "measured in another way: cosine, filter, search, views"]
+def of_method(number, made):
+    made["provenance"] |= {"method": number, "vidmem": f"0.{number}.0"}
+    return made
+
+
+def test_another_method_may_have_other_defaults_but_no_other_stated_threshold():
+    before = of_method(1, defined(motion={"metric": "ofs_k", "threshold": 0.5, "views": []}))
+    now = defined(motion={"metric": "wofs_k", "threshold": 0.6, "views": ["mirrored"]})
+    assert notes(now, before) == ["", "measured in another way: metric, threshold, views"]
+    refused(lambda: check_comparable(now, of_method(METHOD, before), 0.9), "one definition")
+    before = of_method(1, verdict([]))
+    assert notes(defined(content={"metric": "gsscd", "threshold": 0.6, "false_positive_rate": 0.01}), before)
+    refused(lambda: check_comparable(defined(content={"metric": "gsscd", "threshold": 0.6}), before, 0.9), "content.threshold")
+    refused(lambda: check_comparable(defined(content={"metric": "vsscd", "threshold": 0.5}), before, 0.9), "content.metric")
+    before = of_method(7, defined(motion={"metric": "cofs", "threshold": 0.5}))
+    refused(lambda: check_comparable(now, before, 0.9), "motion.metric")
+
+
+@pytest.mark.parametrize("method", [3, METHOD])
+def test_other_descriptors_are_refused_but_not_other_weights_or_a_gpu(method):
+    def computed_by(mark):
+        made = verdict([])
+        made["provenance"]["computed_by"] = ["dis side 256 grid 16", mark]
+        return made
+
+    before = of_method(method, computed_by("sscd-288 86386042eb852df1"))
+    other = computed_by("sscd-distilled-160 240436cc531e2e10")
+    refused(lambda: check_comparable(other, before, 0.9), "same descriptors", "sscd-distilled-160 and sscd-288")
+    assert "86386042 before, 081a3658 now" in notes(computed_by("sscd-288 at 32x32 081a365800000000"), before)[0]
+    assert "on a GPU" in notes(computed_by("sscd-288-gpu 86386042eb852df1"), before)[0]
+
+
+def test_another_method_excuses_no_rise_and_no_other_prompts():
+    before = of_method(3, verdict([]))
+    assert not rows(verdict(MANY), before).loc["content", "passes"]
+    refused(lambda: check_comparable(verdict([], prompts=20), before, 0.9), "prompts in both audits")

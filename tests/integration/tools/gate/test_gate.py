@@ -134,11 +134,11 @@ def test_too_few_are_counted_in_words():
     assert re.match("one new sample, too few.*limit.*add samples", rows(now, before).loc["content", "note"])
 
 
-def test_too_few_prompts_of_an_earlier_release_are_no_pass():
+def test_too_few_prompts_that_are_not_named_are_no_pass():
     before = unnamed(verdict(MANY[:1], prompts=7))
     row = rows(verdict(MANY[:5], prompts=7), before).loc["content"]
     assert (row["test"], row["passes"]) == ("Fisher", False)
-    assert re.search("rate rose, too few.*limit.*add prompts.*earlier", row["note"])
+    assert re.search("rate rose, too few.*limit.*add prompts.*not name its prompts", row["note"])
     assert rows(verdict(MANY[:1], prompts=7), before)["passes"].all()
 
 

@@ -32,7 +32,7 @@ def read(config):
 
 def verdict(clips, config):
     found = digests.CorpusDigests([clips])
-    return {"provenance": {"corpus_sha256": found.sha256, "corpus": found.identity(config)}}
+    return {"provenance": {"corpus_sha256": found.sha256, "corpus": found.identity(config)}, "models": {}}
 
 
 def note(now, before):

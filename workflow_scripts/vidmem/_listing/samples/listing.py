@@ -38,11 +38,11 @@ from ..folders.tiff_pages import as_pages
 from ..folders.tree import is_hidden, is_packed, matcher
 from ..list_root import OTHER_ROOT, PATH, root_of_list
 from ..own_layouts import list_folder
+from ..stored_samples import has_stored_samples, stored_samples
 from .comparisons import generated_panels
 from .first_frames import OPTION, NoSampleFitsError
 from .inputs import LAST_FRAMES, Inputs, last_inputs_of_list
 from .second_forms import SECOND_FORMS, second_forms
-from .stored_samples import has_stored_samples, stored_samples
 from .tiles import Tile, tiles_of
 
 NOTED = ("model", "version", "created", "settings")

@@ -2,8 +2,8 @@
 
 Special cases:
     * The gate refuses if the training data, the descriptors, a stated threshold, a metric or another part of the definition
-      differs. If the method has changed, so may have the defaults. Of a definition, only stated thresholds and the metric of
-      content must then agree.
+      differs. If the method has changed, so may have the defaults. Of a definition, only stated thresholds and metrics
+      must then agree.
     * It refuses if less than `gate.common` of the larger audit's prompts are in both, or if the older audit fails the rule
       `missing`. It also refuses a verdict of a later version of vidmem.
     * A refusal has the exit status 1 with a configuration, and 2 between two verdicts. Between two verdicts, samples without
@@ -25,7 +25,7 @@ from ..._records.coverage import SearchedPart
 from ..._records.values import Kind
 from ..._records.verdict import ModelVerdict, Verdict
 from ...errors import VidmemError
-from .differences import ON_GPU, coverage_modes, has_other_method, has_same_samples, networks_of
+from .differences import ON_GPU, has_other_method, has_same_samples, networks_of
 from .limits import why_incomplete
 from .rows import NAMED
 from .same_corpus import check_corpus
@@ -34,6 +34,8 @@ IMPLIED: dict[str, Any] = {"filter.per_frame": False, "search": "corpus"}
 """Settings that a definition leaves out if they have these values."""
 NO_SETTINGS = ("uncalibrated.reason", "uncalibrated.reason_code")
 """Keys of a definition that only explain it."""
+STRONGEST_METRIC = "cofs"
+"""A new audit may go over to this metric of motion, but not away from it: a weaker one would let a worse model pass."""
 CALIBRATED = {"threshold", "uncalibrated.n", "uncalibrated.needs"}
 """Keys of a calibrated definition that follow from the items that were read. Nobody has chosen them."""
 
@@ -122,12 +124,15 @@ def unlike_settings(one: ModelVerdict, other: ModelVerdict, kind: Kind) -> str:
 
 def _may_differ(now: Verdict, before: Verdict, one: ModelVerdict, other: ModelVerdict, kind: Kind) -> set[str]:
     """The settings of a kind in which a model of each audit may differ, although both state them."""
-    unlike = {*_unlike_keys(one, other, kind)}
-    if has_other_method(now, before):
-        is_stated = not _is_calibrated(one, kind) and not _is_calibrated(other, kind) and "metric" not in unlike
-        return unlike - {"threshold" if is_stated else "", "metric" if kind == "content" else ""}
-    follows_coverage = kind == "motion" and coverage_modes(now) != coverage_modes(before)
-    return (CALIBRATED if _is_calibrated(other, kind) else set()) | ({"metric"} if follows_coverage else set())
+    unlike = _unlike_keys(one, other, kind)
+    mine, theirs = unlike.get("metric", (None, None))
+    if not has_other_method(now, before):
+        return (CALIBRATED if _is_calibrated(other, kind) else set()) | ({"metric"} if mine == STRONGEST_METRIC else set())
+    is_stated = {
+        "metric": kind == "content" or theirs == STRONGEST_METRIC,
+        "threshold": "metric" not in unlike and not _is_calibrated(one, kind) and not _is_calibrated(other, kind),
+    }
+    return {key for key in unlike if not is_stated.get(key)}
 
 
 def _is_calibrated(model: ModelVerdict, kind: Kind) -> bool:

@@ -10,9 +10,9 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from ..._datasets.items.item import Item, Place
-from ..._datasets.items.places import STORED, part_text
-from ...errors import VidmemError
+from .._datasets.items.item import Item, Place
+from .._datasets.items.places import STORED, part_text
+from ..errors import VidmemError
 
 TABLES = "[0-9]*.clips.parquet"
 CONDITIONING = ("first_frame", "given_frames", "drop_frames", "size")
@@ -40,7 +40,7 @@ def stored_samples(name: str, path: Path | str) -> Iterator[StoredSample]:
     Raises:
         VidmemError: a table is damaged, or the run has not generated these samples itself.
     """
-    from ..._base.store import load_table
+    from .._base.store import load_table
 
     for table in sorted(Path(path).glob(TABLES)):
         frames = table.with_name(table.name.replace("clips.parquet", "frames.npy"))

@@ -1,0 +1,1 @@
+from vidmem._cli.command import snakemake_call
