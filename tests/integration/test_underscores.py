@@ -32,6 +32,7 @@ OF_THE_STANDARD_LIBRARY = {
     "_action_groups",
     "_group_actions",
     "_ActionsContainer",
+    "_Unpickler",
     "_clear",
     "_run_exitfuncs",
     "_registry",

@@ -41,10 +41,11 @@ def test_errors_recommend_the_versions_of_the_lock(root):
     assert WORKING_VERSIONS.items() <= locked(root).items()
 
 
-def test_no_pickle_is_loaded(root):
+def test_only_the_inert_unpickler_loads_pickles(root):
     for path in (root / "workflow_scripts").rglob("*.py"):
         text = path.read_text()
-        assert not re.search(r"import pickle\b", text), path  # pickletools only describes the format
+        assert path.name == "unpickling.py" or not re.search(r"import pickle\b", text), path
+        assert not re.search(r"\bpickle\.loads?\(", text), path
         for call in re.findall(r"torch\.load\([^\n]*", text):
             assert "weights_only=True" in call, (path, call)
 

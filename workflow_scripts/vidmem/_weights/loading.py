@@ -17,7 +17,7 @@ from pickle import UnpicklingError
 from typing import TYPE_CHECKING
 
 from .._base.machine.faults import raise_if_machine_fault
-from .._base.pickle_parser import TORCH_MAGIC
+from .._base.unpickling import TORCH_MAGIC
 from ..errors import VidmemError
 from .pinned import WEIGHTS
 

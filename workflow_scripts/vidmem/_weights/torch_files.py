@@ -1,6 +1,6 @@
 """Read a file of torch.save without running its code. Source: the module torch.serialization.
 
-From version 2.16, torch reads its format before 1.6 only with code allowed. So we parse that format, with every version of
+From version 2.16, torch reads its format before 1.6 only with code allowed. So we read that format, with every version of
 torch. It has five pickles: a magic number, a version, facts of the system, the content, and the keys of the storages. The
 storages follow, each after the count of its numbers. Sparse, quantized and other rare tensors are left to torch.
 """
@@ -12,24 +12,28 @@ import zipfile
 from collections import Counter, OrderedDict
 from collections.abc import Sequence
 from pathlib import Path
-from pickle import UnpicklingError  # only the error class is imported: this module unpickles nothing
+from pickle import UnpicklingError
 from typing import Any, BinaryIO
 
 import torch
 
 from .._base.machine.faults import suppress_file_faults
-from .._base.pickle_parser import PERSISTENT, TORCH_MAGIC, Call, LongString, Name, Parser
+from .._base.unpickling import PERSISTENT, TORCH_MAGIC, Budget, InertUnpickler, LongString, Name, StandIn
 
 _LEGACY_START = (TORCH_MAGIC, 1001)
 """The magic number and the version of the old format."""
 _DAMAGE = (ValueError, LookupError, TypeError, AttributeError, OverflowError, RecursionError)
-"""What parsing raises on a file that is cut off or garbled."""
+"""What loading raises on a file that is cut off or garbled."""
+
+
+class _Unsupported(ValueError):
+    """A file of the old format has an object that is not made here."""
 
 
 def _tensor(storage: torch.Tensor, offset: int, shape: tuple, strides: tuple, grad: bool = False, *rest: object) -> Any:
     """as_strided refuses a view that reaches beyond the storage."""
     if any(rest[1:]):  # the hooks come first
-        raise UnpicklingError("Unsupported tensor: its sign is stored apart from its numbers")
+        raise _Unsupported("Unsupported tensor: its sign is stored apart from its numbers")
     return storage.as_strided(shape, strides, storage.storage_offset() + offset).detach().requires_grad_(grad)
 
 
@@ -76,13 +80,13 @@ def read_saved(path: Path, stand_ins: Sequence[tuple[type, str]] = (), mmap: boo
             return _read_by_torch(path, stand_ins, mmap and zipfile.is_zipfile(path))
         try:
             return _LegacyFile(file, _MEANINGS | {name: kind for kind, name in stand_ins}).content()
-        except _DAMAGE as error:
-            raise RuntimeError(f"no whole file of torch.save: {error}") from error
-        except UnpicklingError:
+        except _Unsupported as error:
             # If torch refuses the file, too, our error names the object at fault.
             with suppress_file_faults(UnpicklingError, RuntimeError, EOFError, struct.error, *_DAMAGE):
                 return _read_by_torch(path, stand_ins, mmap=False)
-            raise
+            raise UnpicklingError(str(error)) from None
+        except _DAMAGE as error:
+            raise RuntimeError(f"no whole file of torch.save: {error}") from error
 
 
 def _read_by_torch(path: Path, stand_ins: Sequence[tuple[type, str]], mmap: bool) -> object:
@@ -97,16 +101,16 @@ class _LegacyFile:
         self._file = file
         self._meanings = meanings
         self._storages: dict[str, torch.Tensor] = {}
-        self._made: dict[int, tuple[Any, Any]] = {}  # it keeps each parsed value, so that no other gets its id
+        self._made: dict[int, tuple[Any, Any]] = {}  # it keeps each loaded value, so that no other gets its id
 
     def content(self) -> object:
         size = self._file.seek(0, 2)
         self._file.seek(0)
-        parser = Parser(self._file, self._meaning)
-        if any(parser.parse() != number for number in _LEGACY_START):
+        unpickler = InertUnpickler(self._file, {}, self._meaning, Budget())
+        if any(unpickler.load() != number for number in _LEGACY_START):
             raise ValueError("it starts as another format")
-        _system, content, keys = (parser.parse() for _ in range(3))
-        stated = {self._value(one[2]): (self._value(one[1]), one[4]) for one in parser.persistent_ids}
+        _system, content, keys = (unpickler.load() for _ in range(3))
+        stated = {self._value(one[2]): (self._value(one[1]), one[4]) for one in unpickler.persistent_ids}
         for key in self._value(keys):
             dtype, count = stated[key]
             if int.from_bytes(self._file.read(8), "little") != count or count * dtype.itemsize > size - self._file.tell():
@@ -118,38 +122,38 @@ class _LegacyFile:
     def _meaning(self, name: str) -> Any:
         name = name.replace("__builtin__.", "builtins.")
         if name not in self._meanings:
-            raise UnpicklingError(f"Unsupported global: GLOBAL {name}")  # as torch words it
+            raise _Unsupported(f"Unsupported global: GLOBAL {name}")  # as torch words it
         return self._meanings[name]
 
-    def _value(self, parsed: Any) -> Any:
-        """The object for a parsed value. It is made once, however often the file refers to it."""
-        if id(parsed) not in self._made:
-            self._made[id(parsed)] = (parsed, self._build(parsed))
-        return self._made[id(parsed)][1]
+    def _value(self, loaded: Any) -> Any:
+        """The object for a loaded value. It is made once, however often the file refers to it."""
+        if id(loaded) not in self._made:
+            self._made[id(loaded)] = (loaded, self._build(loaded))
+        return self._made[id(loaded)][1]
 
-    def _build(self, parsed: Any) -> Any:
-        match parsed:
+    def _build(self, loaded: Any) -> Any:
+        match loaded:
             case list() | tuple():
-                return type(parsed)(map(self._value, parsed))
+                return type(loaded)(map(self._value, loaded))
             case bytes():  # a text of Python 2
-                return parsed.decode(errors="replace")
+                return loaded.decode(errors="replace")
             case LongString():
                 place = self._file.tell()
-                self._file.seek(parsed.start)
-                text = self._file.read(parsed.size).decode(parsed.codec or "utf-8", "replace")
+                self._file.seek(loaded.start)
+                text = self._file.read(loaded.size).decode(loaded.codec or "utf-8", "replace")
                 self._file.seek(place)
                 return text
             case Name():
-                return self._meaning(parsed.text)
-            case Call() if parsed.name == PERSISTENT:
-                _, _, key, _, count, view = self._value(parsed.arguments[0])
+                return self._meaning(loaded.text)
+            case StandIn() if loaded.name == PERSISTENT:
+                _, _, key, _, count, view = self._value(loaded.arguments[0])
                 start, count = view[1:] if view else (0, count)  # before torch 1.0, a storage could be a part of another
                 return self._storages[key].narrow(0, start, count)
-            case Call():
-                made = {} if parsed.name == "dict" else self._meaning(parsed.name)(*self._value(parsed.arguments))
-                for key, value in parsed.pairs or ():
+            case StandIn():
+                made = {} if loaded.name == "dict" else self._meaning(loaded.name)(*self._value(loaded.arguments))
+                for key, value in loaded.pairs or ():
                     made[self._value(key)] = self._value(value)
-                if isinstance(made, OrderedDict) and parsed.state:  # the versions of the layers, for load_state_dict
-                    vars(made).update(self._value(parsed.state))
+                if isinstance(made, OrderedDict) and loaded.state:  # the versions of the layers, for load_state_dict
+                    vars(made).update(self._value(loaded.state))
                 return made
-        return parsed
+        return loaded

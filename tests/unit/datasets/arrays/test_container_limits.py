@@ -9,6 +9,7 @@ import re
 import struct
 import sys
 import tempfile
+import tracemalloc
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -17,7 +18,7 @@ import pytest
 
 import array_files as files
 from array_files import WRITERS, Tensor, numbers, opened
-from vidmem._base import pickle_parser
+from vidmem._base import unpickling
 from vidmem._base.machine.faults import MachineError
 from vidmem._datasets.arrays.containers import regions
 from vidmem._datasets.arrays.containers.stored import copied
@@ -80,13 +81,68 @@ def doubled(value):
 
 
 def test_the_work_on_a_pickle_is_bounded(tmp_path, monkeypatch):
-    monkeypatch.setattr(pickle_parser, "MOST_STEPS", 20_000)
+    monkeypatch.setattr(unpickling, "MOST_STEPS", 20_000)
     assert not opened(tmp_path / "shared", doubled(None)).arrays
     assert not opened(tmp_path / "key", b"\x80\x02}" + doubled(None)[2:-1] + b"Ns.").arrays
     deep = b"\x80\x02N" + b"\x85" * 10_000 + b"."
     for number, data in enumerate([doubled(IMAGE), deep, pickle.dumps([None] * 30_000), b"\x80\x02N." * 2000]):
         with pytest.raises(ClipError, match="skipped: a pickle with"):
             opened(tmp_path / str(number), data)
+
+
+def test_calls_that_share_their_arguments_are_bounded(tmp_path, monkeypatch):
+    monkeypatch.setattr(unpickling, "MOST_STEPS", 20_000)
+    shared = b"ca\nb\nq\x000(" + b"N" * 5000 + b"tq\x010"
+    with pytest.raises(ClipError, match="skipped: a pickle with"):
+        opened(tmp_path / "a", b"\x80\x02" + shared + b"h\x00h\x01R0" * 100 + b"N.")
+
+
+class Reduced:
+    """Is pickled as the call that it is given."""
+
+    def __init__(self, *reduced):
+        self.reduced = reduced
+
+    def __reduce__(self):
+        return self.reduced
+
+
+def array_with(*state):
+    return pickle.dumps(Reduced(*IMAGE.__reduce__()[:2], state))
+
+
+HARMLESS = {
+    "large index of the memo": b"\x80\x02Nr\xff\xff\xff\xff.",
+    "large frame": b"\x80\x04\x95" + struct.pack("<Q", 2**40) + b"N.",
+    "deep key": b"\x80\x02}N" + b"\x85" * 20_000 + b"Ns.",
+    "shared member of a set": b"\x80\x04\x8f(" + doubled(None)[2:-1] + b"\x90.",
+    "shared member of a frozen set": b"\x80\x04(" + doubled(None)[2:-1] + b"\x91.",
+    "constructor of arrays": pickle.dumps(Reduced(np.ndarray, ((2**30,), "O"))),
+}
+IMPOSSIBLE = {
+    "large bytearray": b"\x80\x05\x96" + struct.pack("<Q", 2**30) + b".",
+    "large number": b"\x80\x02\x8b" + struct.pack("<I", 2**30) + b".",
+    "large index in a line": b"\x80\x02Np%d\n." % 2**61,
+    "constructor of bytes": pickle.dumps(Reduced(bytearray, (2**30,))),
+    "too few objects": array_with(1, (2**30,), np.dtype("O"), False, [None]),
+    "too few numbers": array_with(1, (2**30,), np.dtype("u1"), False, b"1"),
+    "state of an allowed name": b"\x80\x02cnumpy.core.multiarray\nscalar\nN}Vreplacement\nNs\x86b.",
+    "code of an extension": b"\x80\x02\x82\x01.",
+}
+
+
+@pytest.mark.parametrize("name", HARMLESS | IMPOSSIBLE)
+def test_a_small_pickle_takes_little_memory(name, tmp_path):
+    tracemalloc.start()
+    try:
+        if name in HARMLESS:
+            assert not opened(tmp_path / "a", HARMLESS[name]).opaque
+        else:
+            with pytest.raises(ClipError, match="damaged"):
+                opened(tmp_path / "a", IMPOSSIBLE[name])
+        assert tracemalloc.get_traced_memory()[1] < 10**7
+    finally:
+        tracemalloc.stop()
 
 
 @pytest.mark.filterwarnings("ignore::DeprecationWarning")  # about escapes in damaged strings

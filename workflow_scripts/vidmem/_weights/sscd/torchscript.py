@@ -17,7 +17,7 @@ from typing import NamedTuple
 import numpy as np
 
 from ..._base.machine.faults import raise_if_machine_fault
-from ..._base.pickle_parser import Budget, Call, Parser
+from ..._base.unpickling import Budget, InertUnpickler, StandIn
 from ...errors import VidmemError
 
 MOST_BYTES = 200_000_000
@@ -55,7 +55,7 @@ def read_tensors(path: Path) -> dict[str, np.ndarray]:
             if sum(member.file_size for member in archive.infolist()) > MOST_BYTES:
                 raise ValueError(f"more than {MOST_BYTES // 10**6} MB")
             folder = archive.namelist()[0].partition("/")[0]
-            root = Parser(io.BytesIO(archive.read(f"{folder}/data.pkl")), _check_name).parse()
+            root = InertUnpickler(io.BytesIO(archive.read(f"{folder}/data.pkl")), {}, _check_name, Budget()).load()
             return {
                 name: _numbers(archive.read(f"{folder}/data/{tensor.key}"), tensor)
                 for name, tensor in _named_tensors(root, Budget())
@@ -66,15 +66,15 @@ def read_tensors(path: Path) -> dict[str, np.ndarray]:
         raise VidmemError("tensors as torch saves them", error, str(path), "name sscd_disc_mixup.torchscript.pt") from error
 
 
-def _named_tensors(module: Call, budget: Budget, prefix: str = "") -> Iterator[tuple[str, _Tensor]]:
+def _named_tensors(module: StandIn, budget: Budget, prefix: str = "") -> Iterator[tuple[str, _Tensor]]:
     """A state dictionary has its tensors as pairs, and a module as attributes."""
     for name, value in module.pairs or (module.state and module.state.pairs) or ():
         budget.spend()
-        if isinstance(value, Call) and value.name == _TENSOR:
+        if isinstance(value, StandIn) and value.name == _TENSOR:
             storage, offset, shape, strides, *_ = value.arguments
             _, storage_type, key, *_ = storage.arguments[0]
             yield prefix + name, _Tensor(storage_type.text, key, offset, shape, strides)
-        elif isinstance(value, Call) and isinstance(name, str):
+        elif isinstance(value, StandIn) and isinstance(name, str):
             yield from _named_tensors(value, budget, f"{prefix}{name}.")
 
 

@@ -1,4 +1,7 @@
-"""How NumPy and torch describe an array in a pickle. Sources: ndarray.__reduce_ex__, and the module torch._utils."""
+"""How NumPy and torch describe an array in a pickle. Sources: ndarray.__reduce_ex__, and the module torch._utils.
+
+An array stays a stand-in, which is read here. NumPy's own constructors would allocate whatever shape a file states.
+"""
 
 from __future__ import annotations
 
@@ -8,10 +11,10 @@ from typing import Any, NamedTuple
 
 import numpy as np
 
-from ...._base.pickle_parser import Call
+from ...._base.unpickling import Budget, LongString, StandIn
 from .entries import FEWEST_VALUES, Entries, Opaque, array_in, numpy_entries, sizes, strides_of, unreadable_array
 from .number_types import dtype_of
-from .pickled_strings import as_string, region_of, word
+from .pickled_strings import region_of, word
 from .regions import Region
 
 STORAGE_TYPES = {
@@ -67,7 +70,7 @@ class NumpyArray(NamedTuple):
         return numpy_entries(region, tuple(self.shape[axis] for axis in axes), self.dtype, [strides[axis] for axis in axes])
 
 
-def numpy_array(call: Call) -> NumpyArray | None:
+def numpy_array(call: StandIn) -> NumpyArray | None:
     """The array that a call makes; None if it makes something else. JAX and dill wrap the state of NumPy's arrays."""
     if call.name.endswith("core.numeric._frombuffer"):
         data, dtype, shape, order, *axes = call.arguments
@@ -84,22 +87,19 @@ def numpy_array(call: Call) -> NumpyArray | None:
     return NumpyArray(sizes(shape), _dtype(dtype), bool(fortran), data)
 
 
-def plain_value(value: Any, pickle: Region) -> Any:
-    """The number or string that a call makes, such as one for a scalar of NumPy. Other values stay as they are."""
-    if not isinstance(value, Call):
-        return value
-    if value.name.endswith("core.multiarray.scalar") and (dtype := _dtype(value.arguments[0])) is not None:
-        data = as_string(value.arguments[1])
-        if dtype.kind in "buif" and isinstance(data, bytes):
-            return np.frombuffer(data, dtype).item()
+def numpy_scalar(pickle: Region, budget: Budget, stated_type: StandIn, data: Any = b"") -> Any:
+    """Replaces NumPy's function for scalars. It gives a number or a text, and a stand-in for any other type."""
+    dtype = _dtype(stated_type)
+    if dtype is not None and dtype.kind in "buif" and isinstance(data, bytes):
+        return np.frombuffer(data, dtype).item()
+    if dtype is not None and dtype.kind == "U":
+        budget.spend((data.size if isinstance(data, LongString) else len(data)) // 64)  # many scalars may share their data
         codec = "utf-32-be" if dtype.str[0] == ">" else "utf-32-le"
-        if dtype.kind == "U":
-            return region_of(data, pickle).read(min(dtype.itemsize, 2**14)).decode(codec, "replace")
-    string = as_string(value)
-    return value if string is None else string
+        return region_of(data, pickle).read(min(dtype.itemsize, 2**14)).decode(codec, "replace")
+    return StandIn("numpy.generic", (stated_type, data))
 
 
-def _dtype(call: Call) -> np.dtype | None:
+def _dtype(call: StandIn) -> np.dtype | None:
     code = word(call.arguments[0]) if call.name == "numpy.dtype" else ""
     if not re.fullmatch(r"[buifcmMSUV]\d{1,9}", code):
         return None
@@ -112,7 +112,7 @@ def storage_type(persistent_id: tuple) -> tuple[str, int]:
     return STORAGE_TYPES.get(name, (name.lower(), 1))
 
 
-def tensor_entries(call: Call, storage: Storage) -> Entries:
+def tensor_entries(call: StandIn, storage: Storage) -> Entries:
     """The entry for a call of _rebuild_tensor or of its later versions. Its offset and strides count elements."""
     (offset,) = sizes(call.arguments[1:2])
     shape = sizes(call.arguments[2])
@@ -121,7 +121,7 @@ def tensor_entries(call: Call, storage: Storage) -> Entries:
     if dtype is None:
         return unreadable_array(name, shape)
     flags = call.arguments[-1]
-    if isinstance(flags, Call) and any(key == "neg" for key, _ in (flags.pairs or [])[:2]):
+    if isinstance(flags, StandIn) and any(key == "neg" for key, _ in (flags.pairs or [])[:2]):
         return unreadable_array("negated numbers", shape)
     count = math.prod(shape)
     strides = [stride * dtype.itemsize for stride in sizes(call.arguments[3])]

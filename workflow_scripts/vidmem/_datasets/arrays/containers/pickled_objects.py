@@ -1,4 +1,4 @@
-"""Find the arrays, texts and opaque data among the objects of a parsed pickle."""
+"""Find the arrays, texts and opaque data among the objects of a loaded pickle."""
 
 from __future__ import annotations
 
@@ -10,9 +10,9 @@ from typing import Any
 
 import numpy as np
 
-from ...._base.pickle_parser import PERSISTENT, Budget, Call, TooComplex, call_of
+from ...._base.unpickling import PERSISTENT, Budget, StandIn, TooComplex
 from .entries import FEWEST_VALUES, Entries, Opaque, as_parameters, below, unreadable_array
-from .pickled_arrays import NumpyArray, Storage, numpy_array, plain_value, tensor_entries
+from .pickled_arrays import NumpyArray, Storage, numpy_array, tensor_entries
 from .pickled_strings import IMAGE_FILE, String, as_opaque, texts_of, word
 from .regions import Region
 from .stored import StoredArray
@@ -46,7 +46,7 @@ class Walk:
         storage_of: finds the numbers for a call that stands for a storage of torch.
     """
 
-    def __init__(self, pickle: Region, storage_of: Callable[[Call], Storage], budget: Budget) -> None:
+    def __init__(self, pickle: Region, storage_of: Callable[[StandIn], Storage], budget: Budget) -> None:
         self._pickle = pickle
         self._storage_of = storage_of
         self._budget = budget
@@ -55,43 +55,37 @@ class Walk:
 
     def entries(self, value: Any) -> Entries:
         """All entries in a value. Raises TooComplex if it is too deep, or has too many."""
-        value = self._plain(value)
+        self._budget.spend()
         if isinstance(value, String):
             return [("", opaque)] if (opaque := as_opaque(value, self._pickle)) else []
-        if not isinstance(value, Call | list | tuple):
+        if not isinstance(value, StandIn | list | tuple):
             return []
         if id(value) not in self._known:
             self._known[id(value)] = (value, [])  # a reference back to it adds nothing
             self._depth += 1
             if self._depth > MOST_DEPTH:
                 raise TooComplex(f"a pickle with more than {MOST_DEPTH} levels of nested objects")
-            self._known[id(value)] = (value, self._of_call(value) if isinstance(value, Call) else self._of_list(value))
+            self._known[id(value)] = (value, self._of_call(value) if isinstance(value, StandIn) else self._of_list(value))
             self._depth -= 1
         return self._known[id(value)][1]
-
-    def _plain(self, value: Any) -> Any:
-        plain = plain_value(value, self._pickle)
-        self._budget.spend(1 + len(plain) // 64 if isinstance(plain, str) else 1)
-        return plain
 
     def _of_children(self, children: Iterable[tuple[Any, Any]]) -> Entries:
         entries: Entries = []
         for place, (key, value) in enumerate(children):
             if found := self.entries(value):
-                key = self._plain(key)
                 name = word(key) if isinstance(key, str | bytes) else str(key if isinstance(key, int | float) else place)
                 self._budget.spend(sum(4 + (len(name) + len(inner)) // 32 for inner, _ in found))  # by their memory
                 entries += below(name, as_parameters(found) if name in ("_parameters", "_buffers") else found)
         return entries
 
-    def _of_call(self, call: Call) -> Entries:
+    def _of_call(self, call: StandIn) -> Entries:
         if TENSOR.match(call.name):
             return tensor_entries(call, self._storage_of(call.arguments[0]))
         if array := numpy_array(call):
             return self._of_objects(array) if isinstance(array.data, list) else array.entries(self._pickle)
         if call.name.endswith(("tensor._rebuild_from_type", "tensor._rebuild_from_type_v2")):  # a subclass of Tensor
             function, _, arguments, attributes = call.arguments
-            return self._of_children([("", call_of(function, arguments)), ("", attributes)])
+            return self._of_children([("", StandIn(function.text, arguments)), ("", attributes)])
         if call.name == PERSISTENT and word(call.arguments[0][0]) == "module":  # a class, with its source code
             return []
         if call.name in (PERSISTENT, EMBEDDED_STORAGE):
@@ -99,7 +93,7 @@ class Walk:
             return [("", Opaque("a storage of torch without a shape"))] if is_large else []
         if WRAPPER.match(call.name):
             return self.entries(call.arguments[0])
-        name = _class_name(call)
+        name = call.name
         if what := next((what for names, what in OPAQUE.items() if names.match(name)), ""):
             return [("", Opaque(what))]
         if PARAMETER.match(name):
@@ -110,19 +104,17 @@ class Walk:
         is_state_dict = name == "collections.OrderedDict" and any(word(key) == "_metadata" for key, _ in _pairs(call.state))
         return as_parameters(entries) if is_state_dict or NETWORK.match(name) else entries
 
-    def _contents(self, call: Call) -> Iterator[tuple[Any, Any]]:
+    def _contents(self, call: StandIn) -> Iterator[tuple[Any, Any]]:
         """The keys and values in any object. Some, like the outputs of diffusers, store each value in several ways."""
         arguments = call.arguments
         pairs = _pairs(call)
-        if call.name.endswith("._reconstructor"):  # the protocols 0 and 1 pass the contents of a list or a dictionary here
-            arguments = arguments[2:]
-        elif call.name == "collections.OrderedDict" and arguments:  # as Python 2 writes it
+        if call.name == "collections.OrderedDict" and arguments:  # as Python 2 writes it
             pairs = arguments[0]
             arguments = ()
-        attributes = _pairs(call.state) if isinstance(call.state, Call) and call.state.name == "dict" else [("", call.state)]
+        attributes = _pairs(call.state) if isinstance(call.state, StandIn) and call.state.name == "dict" else [("", call.state)]
         unnamed = [("", arguments[0])] if len(arguments) == 1 else list(enumerate(arguments))
         earlier: set[int] = set()
-        for group in (pairs, [("", call.items)], attributes, unnamed):
+        for group in (pairs, [("", call.appended)], attributes, unnamed):
             self._budget.spend(len(group) // 4)
             yield from ((key, value) for key, value in group if id(value) not in earlier)
             earlier.update(id(value) for _, value in group)
@@ -139,7 +131,6 @@ class Walk:
         if len(shape) > 1:
             is_large = sorted(shape)[-2] ** 2 >= FEWEST_VALUES or max(shape[1:]) >= FEWEST_VALUES
             return [("", Opaque(f"nested lists of numbers with the shape {shape}"))] if is_large else []
-        values = [self._plain(value) for value in values]
         if shape:
             return _of_numbers(values)
         if values and all(isinstance(value, String) and not as_opaque(value, self._pickle) for value in values):
@@ -150,7 +141,8 @@ class Walk:
         """The shape of nested lists of numbers with up to so many axes; () for anything else, and if their lengths differ."""
         if not axes or not isinstance(values, list | tuple) or not values:
             return ()
-        if all(isinstance(self._plain(value), int | float) for value in values):
+        self._budget.spend(len(values))
+        if all(isinstance(value, int | float) for value in values):
             return (len(values),)
         inner = self._shape_of(values[0], axes - 1)
         return (len(values), *inner) if inner and all(self._shape_of(row, axes - 1) == inner for row in values[1:]) else ()
@@ -166,9 +158,4 @@ def _of_numbers(values: Sequence[float]) -> Entries:
 
 
 def _pairs(value: Any) -> list[tuple[Any, Any]]:
-    return (value.pairs or []) if isinstance(value, Call) else []
-
-
-def _class_name(call: Call) -> str:
-    """The protocols 0 and 1 make an object by a function, which is given its class."""
-    return call_of(call.arguments[0], ()).name if call.name.endswith("._reconstructor") else call.name
+    return (value.pairs or []) if isinstance(value, StandIn) else []

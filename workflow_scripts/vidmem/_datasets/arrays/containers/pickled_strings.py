@@ -1,4 +1,4 @@
-"""The texts and byte strings of a parsed pickle. Long ones still lie in its file, and may be encoded there."""
+"""The texts and byte strings of a loaded pickle. Long ones still lie in its file, and may be encoded there."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from ...._base.pickle_parser import LONG_BYTES, Call, LongString
 from ...._base.unpacking import BLOCK_BYTES
+from ...._base.unpickling import LONG_BYTES, LongString
 from .entries import Opaque, check_text_size
 from .regions import LazyFile, Region, packed_region, reporting_damage
 
@@ -23,14 +23,11 @@ ENCODED_IMAGE = re.compile(rb"\x89PNG|\xff\xd8\xff|GIF8[79]a|RIFF|data:(image|vi
 WORDS = re.compile(rb"([!-~]{1,80}\s+){5}[\s!-~]*")
 
 
-def as_string(value: Any) -> String | None:
-    """The string that a value is; None if it is none. Up to protocol 2, Python 3 writes bytes as a call that encodes a text."""
-    if isinstance(value, Call) and value.name.endswith(("_codecs.encode", ".bytes", ".bytearray")):
-        inner = as_string(value.arguments[0]) if value.arguments else b""
-        if isinstance(inner, LongString):
-            return replace(inner, is_text=False)
-        return inner.encode("latin-1") if isinstance(inner, str) else inner
-    return value if isinstance(value, String) else None
+def as_bytes(string: Any = b"", encoding: Any = "latin-1") -> bytes | LongString:
+    """Replaces bytes, bytearray and codecs.encode. Up to protocol 2, Python 3 writes bytes as a text that is to be encoded."""
+    if isinstance(string, LongString):
+        return replace(string, is_text=False)
+    return string if isinstance(string, bytes) else string.encode("latin-1")
 
 
 def word(value: Any) -> str:
@@ -65,13 +62,12 @@ def texts_of(strings: Sequence[String], pickle: Region) -> list[str]:
         return [load(string) if isinstance(string, LongString) else word(string) for string in strings]
 
 
-def region_of(value: Any, pickle: Region, size: int | None = None) -> Region:
-    """The bytes of a string. Raises ValueError if the value is none, or cannot have the size.
+def region_of(string: Any, pickle: Region, size: int | None = None) -> Region:
+    """The bytes of a string. Raises ValueError if it is no string, or cannot have the size.
 
     Args:
         size: how many there should be. It spares decoding a string only to count them.
     """
-    string = as_string(value)
     if isinstance(string, bytes):
         region = Region(LazyFile(partial(io.BytesIO, string)), 0, len(string))
     elif not isinstance(string, LongString):

@@ -14,8 +14,8 @@ from contextlib import contextmanager
 from typing import IO, Any, NamedTuple
 
 from ...._base.machine.faults import DISK, fault_of, raise_if_machine_fault
-from ...._base.pickle_parser import TooComplex
 from ...._base.unpacking import joined
+from ...._base.unpickling import TooComplex
 from ...._video.files import LOADING
 from ....errors import ClipError
 from ...formats.archives import FAULTS, unpacked
