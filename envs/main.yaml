@@ -9,6 +9,7 @@ dependencies:
       - filelock==4.2.11
       - huggingface_hub==2.4.0
       - jsonschema==4.26.0
+      - ml_dtypes==0.7.0
       - numpy==2.4.6
       - opencv-python-headless==5.0.0.93
       - openpyxl==3.1.5
@@ -20,6 +21,7 @@ dependencies:
       - psutil==7.2.2
       - pyarrow==26.0.1
       - PyYAML==6.0.3
+      - safetensors==0.8.0
       - scikit-image==0.26.0
       - scikit-video==1.1.11
       - scipy==1.17.1

@@ -11,6 +11,7 @@ dependencies:
       - Jinja2==3.1.6
       - jsonschema==4.26.0
       - matplotlib==3.11.2
+      - ml_dtypes==0.7.0
       - numpy==2.4.6
       - onnx==1.23.2
       - onnxruntime==1.31.1
@@ -23,6 +24,7 @@ dependencies:
       - pyarrow==26.0.1
       - PyYAML==6.0.3
       - requests==2.34.2
+      - safetensors==0.8.0
       - scikit-image==0.26.0
       - scikit-learn==1.9.1
       - scikit-video==1.1.11

@@ -9,6 +9,7 @@ dependencies:
       - faiss-gpu==1.15.1
       - filelock==4.2.11
       - huggingface_hub==2.4.0
+      - ml_dtypes==0.7.0
       - numpy==2.4.6
       - onnx==1.23.2
       - onnxruntime==1.31.1
@@ -20,6 +21,7 @@ dependencies:
       - platformdirs==4.14.7
       - pyarrow==26.0.1
       - PyYAML==6.0.3
+      - safetensors==0.8.0
       - scikit-image==0.26.0
       - scikit-learn==1.9.1
       - scikit-video==1.1.11

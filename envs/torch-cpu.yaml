@@ -15,6 +15,7 @@ dependencies:
       - ftfy==6.3.1
       - huggingface_hub==2.4.0
       - matplotlib==3.11.2
+      - ml_dtypes==0.7.0
       - numpy==2.4.6
       - onnx==1.23.2
       - onnxruntime==1.31.1

@@ -10,7 +10,6 @@ import hashlib
 import json
 import math
 import shlex
-import struct
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
@@ -32,7 +31,6 @@ ALONE = ("pytorch_lora_weights", "adapter_model", "learned_embeds", "model")
 ATTACHED = (".base_layer.", ".lora_A.", ".lora_B.")
 """Parts of the names of weights that were saved while an adapter was attached."""
 AGAIN = "fetch or copy it again"
-LONGEST_HEADER = 100_000_000  # bytes; the limit of the safetensors format
 
 
 def hub_cache() -> Path:
@@ -252,24 +250,21 @@ def count_parameters(path: Path) -> int:
 
 
 def read_header(path: Path) -> dict[str, dict]:
-    """Header of a safetensors file: dtype, shape and data_offsets of every tensor.
+    """Header of a safetensors file: dtype and shape of every tensor.
 
     Raises:
         VidmemError: no safetensors file, or a file that does not end with its last tensor, as the format demands.
     """
-    with open(path, "rb") as file:
-        start = file.read(8)
-        length = struct.unpack("<Q", start)[0] if len(start) == 8 else LONGEST_HEADER + 1
-        text = file.read(length) if length <= LONGEST_HEADER else b""
+    from safetensors import SafetensorError, safe_open
+
     try:
-        tensors = {name: entry for name, entry in json.loads(text).items() if name != "__metadata__"}
-        whole = 8 + length + max((entry["data_offsets"][1] for entry in tensors.values()), default=0)
-    except (ValueError, AttributeError, KeyError, TypeError, IndexError):
-        raise VidmemError("a whole safetensors file", "a header that is cut short or none", str(path), AGAIN) from None
-    if path.stat().st_size != whole:
-        got = f"{path.stat().st_size:,} bytes where its header has {whole:,}"
-        raise VidmemError("a whole safetensors file", got, str(path), AGAIN)
-    return tensors
+        # The library reports each file that it cannot open as missing, so Python opens it first.
+        with open(path, "rb"), safe_open(path, "numpy", backend="pread") as file:
+            tensors = {name: file.get_slice(name) for name in file.offset_keys()}
+    except SafetensorError as error:
+        got = f"{path.stat().st_size:,} bytes that do not fit a header ({error})"
+        raise VidmemError("a whole safetensors file", got, str(path), AGAIN) from None
+    return {name: {"dtype": tensor.get_dtype(), "shape": tensor.get_shape()} for name, tensor in tensors.items()}
 
 
 def least_memory(counts: Mapping[str, float], dtype: str, offload: str = "none") -> int:

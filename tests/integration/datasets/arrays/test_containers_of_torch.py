@@ -53,10 +53,17 @@ def test_each_type_of_numbers_is_read(saver, tmp_path):
     assert_holds(opened(tmp_path / "a", SAVERS.get(saver, safetensors.torch.save)(tensors)), tensors)
 
 
+def test_safetensors_are_found_behind_those_that_are_not_read(tmp_path):
+    tensors = {"scales": IMAGES.to(torch.float8_e8m0fnu), "rotations": torch.ones(3, dtype=torch.complex64)}
+    tensors["weights"] = torch.zeros(4, 6, dtype=torch.uint8).view(torch.float4_e2m1fn_x2)
+    read = {"empty": IMAGES[:0], "images": (IMAGES * 255).byte(), "mask": IMAGES > 0.5}
+    assert_holds(opened(tmp_path / "a", safetensors.torch.save(tensors | read)), read)
+
+
 @pytest.mark.parametrize("name", ["e4m3fn", "e4m3fnuz", "e5m2", "e5m2fnuz"])
-def test_each_finite_value_of_float8_is_that_of_torch(name, tmp_path):
+def test_each_value_of_float8_is_that_of_torch(name, tmp_path):
     values = torch.arange(256, dtype=torch.uint8).view(getattr(torch, f"float8_{name}"))
-    assert_holds(opened(tmp_path / "a", saved(values)), {"": values.float().nan_to_num(np.nan, np.nan, np.nan)})
+    assert_holds(opened(tmp_path / "a", saved(values)), {"": values.float()})
 
 
 @pytest.mark.parametrize("saver", SAVERS)

@@ -21,6 +21,7 @@ from trainer_folders import listed
 from vidmem._datasets.arrays.containers.signatures import may_be_container
 from vidmem._datasets.arrays.containers.stored import copied
 from vidmem._datasets.formats import archives
+from vidmem.errors import ClipError
 
 IMAGES = np.random.default_rng(0).integers(0, 256, (3, 32, 32, 3), np.uint8)
 PROTOCOLS = range(6)
@@ -60,7 +61,9 @@ ARCHIVES = {
 def test_members_are_read_even_if_they_are_too_large_for_memory(name, tmp_path, monkeypatch):
     monkeypatch.setattr(archives, "LARGEST_MEMBER", 1000)
     large = np.tile(IMAGES, (30, 1, 1, 1))
-    members = {name: WRITERS[name](large) for name in ("compressed.npz", "protocol2.pkl", "zip.pt", "packed.pkl.gz")}
+    names = ("compressed.npz", "protocol2.pkl", "zip.pt", "packed.pkl.gz", "plain.safetensors")
+    members = {name: WRITERS[name](large) for name in names}
+    members["packed.safetensors.gz"] = gzip.compress(members["plain.safetensors"])
     assert opened(tmp_path / name, ARCHIVES[name](members | {"readme": b"words"})) is None
     assert opened(tmp_path / name, member="readme") is None
     for member in members:
@@ -136,9 +139,11 @@ def test_keys_that_are_spelt_alike_stay_apart(tmp_path):
 def test_what_was_appended_to_a_file_is_read_or_named(tmp_path):
     assert list(opened(tmp_path / "a", pickle.dumps(IMAGES) * 2).arrays) == ["0", "1"]
     assert list(opened(tmp_path / "b", files.npy_bytes(IMAGES) * 2).arrays) == ["", "1"]
-    for name, write in WRITERS.items():
-        container = opened(tmp_path / name, write(IMAGES) * 2)
+    for name in WRITERS.keys() - {"plain.safetensors"}:
+        container = opened(tmp_path / name, WRITERS[name](IMAGES) * 2)
         assert len(container.arrays) + len(container.opaque) == 2, name
+    with pytest.raises(ClipError, match="no whole safetensors file"):
+        opened(tmp_path / "c", WRITERS["plain.safetensors"](IMAGES) * 2)
 
 
 OPAQUE = {

@@ -57,7 +57,7 @@ OVERSTATED = {
 
 @pytest.mark.parametrize("name", OVERSTATED)
 def test_a_file_that_claims_more_than_it_has_is_refused_at_once(name, tmp_path, unpackings):
-    with pytest.raises(ClipError, match=r"claims|ends"):
+    with pytest.raises(ClipError, match=r"claims|ends|no whole safetensors"):
         opened(tmp_path / name, OVERSTATED[name])
     assert not unpackings
 

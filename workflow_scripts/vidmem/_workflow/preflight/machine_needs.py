@@ -125,7 +125,7 @@ def _imported(config: Config, scripts: Path, cache: Path) -> list[str]:
         "sentencepiece": any(map(sentencepiece_files, folders)),
     }
     if not named_models(config) and all(PRESETS[preset].backend == "onnx" for preset in presets_of(config)):
-        asked |= dict.fromkeys((*FOR_MODELS, "ftfy", "peft", "safetensors", "tokenizers"), asked["torchvision"])
+        asked |= dict.fromkeys((*FOR_MODELS, "ftfy", "peft", "tokenizers"), asked["torchvision"])
     found = {name for name in imported_packages(scripts) if asked.get(name, True)}
     return sorted(found | {name for name in ("accelerate", "sentencepiece") if asked[name]})
 

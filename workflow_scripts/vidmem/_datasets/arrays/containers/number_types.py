@@ -3,17 +3,10 @@
 from __future__ import annotations
 
 import re
-from functools import cache
 
 import numpy as np
 
-FLOAT8 = {
-    "float8_e4m3fn": (3, 7, [0x7F, 0xFF]),
-    "float8_e4m3fnuz": (3, 8, [0x80]),
-    "float8_e5m2": (2, 15, [*range(0x7C, 0x80), *range(0xFC, 0x100)]),
-    "float8_e5m2fnuz": (2, 16, [0x80]),
-}
-"""Name -> bits of the mantissa, bias of the exponent, and the bytes that are no finite number."""
+FLOAT8 = ("float8_e4m3fn", "float8_e4m3fnuz", "float8_e5m2", "float8_e5m2fnuz")
 ONLY_WEIGHTS = re.compile(r"float(4|6|8_e8m0)")
 """Types that have too few levels for pixels. Quantized networks use them for their weights and scales."""
 
@@ -33,20 +26,10 @@ def decoded_type(dtype: np.dtype) -> np.dtype:
 
 
 def decoded(numbers: np.ndarray) -> np.ndarray:
-    """An array of a type that NumPy lacks as float32, and any other as it is."""
+    """An array of a type that NumPy lacks as float32, and any other as it is. Its byte order must be the native one."""
     if not numbers.dtype.names:
         return numbers
+    import ml_dtypes
+
     (name,) = numbers.dtype.names
-    if name in FLOAT8:
-        return _float8_values(name)[numbers[name]]
-    return (numbers[name].astype(np.uint32) << 16).view(np.float32)  # bfloat16 is the upper half of a float32
-
-
-@cache
-def _float8_values(name: str) -> np.ndarray:
-    bits, bias, not_finite = FLOAT8[name]
-    exponent, mantissa = np.divmod(np.arange(128), 2**bits)
-    positive = ((exponent > 0) + mantissa / 2**bits) * 2.0 ** (np.maximum(exponent, 1) - bias)
-    values = np.concatenate([positive, -positive]).astype(np.float32)
-    values[not_finite] = np.nan
-    return values
+    return numbers[name].view(getattr(ml_dtypes, name)).astype(np.float32)

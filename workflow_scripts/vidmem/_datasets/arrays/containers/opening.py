@@ -1,10 +1,6 @@
 """Open a file of arrays, whatever its format, also if it is compressed or a member of an archive.
 
-Special cases:
-    * The first bytes of a file show its format. Only the binary records of CIFAR and STL-10 need their original names.
-    * A compressed file is first unpacked into `TMPDIR`, and so are NumPy arrays inside a file of `torch.save`.
-    * A NumPy file may hold a saved dictionary or list, or several arrays in a row.
-    * A file that claims more data than it has is refused. Copy or download it again.
+The first bytes of a file show its format. Only the binary records of CIFAR and STL-10 need their original names.
 """
 
 from __future__ import annotations
@@ -86,7 +82,7 @@ def _listed(path: Path, part: str, limit: _Limit) -> tuple[Container, int] | Non
     """The contents at a place, and its size in bytes."""
     kind, *values = parse_part(part)
     name = values[0] if kind == MEMBER else path.name
-    file = LazyFile(lambda: open(path, "rb"))
+    file = LazyFile(lambda: open(path, "rb"), path)
     try:
         region = _member(path, file, name, limit) if kind == MEMBER else file.whole()
         if region is None or (entries := _entries(name, region, limit)) is None:

@@ -11,6 +11,7 @@ import zipfile
 from collections import OrderedDict
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from pathlib import Path
 from typing import IO, Any, NamedTuple
 
 from ...._base.machine.faults import DISK, fault_of, raise_if_machine_fault
@@ -69,12 +70,17 @@ class _OpenFile:
 
 
 class LazyFile:
-    """A file that is opened or unpacked when it is needed, and again if others have displaced it since."""
+    """A file that is opened or unpacked when it is needed, and again if others have displaced it since.
 
-    __slots__ = ("_open",)
+    Attributes:
+        path: where it lies; None if it has to be unpacked.
+    """
 
-    def __init__(self, open_file: Callable[[], IO[bytes]]) -> None:
+    __slots__ = ("_open", "path")
+
+    def __init__(self, open_file: Callable[[], IO[bytes]], path: Path | None = None) -> None:
         self._open = open_file
+        self.path = path
 
     def opened(self) -> _OpenFile:
         with LOADING:
