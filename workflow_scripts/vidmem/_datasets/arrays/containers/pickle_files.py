@@ -34,13 +34,17 @@ def _stop_at_joblib(name: str) -> None:
 
 def _allowed_names(pickle: Region, budget: Budget) -> dict[str, Callable]:
     """The names that a pickle may call, each with our function that replaces it. All others become stand-ins."""
+    scalar = partial(numpy_scalar, pickle, budget)
     return {
-        **dict.fromkeys(("builtins.bytes", "builtins.bytearray", "__builtin__.bytes", "__builtin__.bytearray"), as_bytes),
         "_codecs.encode": as_bytes,
-        **dict.fromkeys(("copyreg._reconstructor", "copy_reg._reconstructor"), _instance),
-        **dict.fromkeys(
-            ("numpy.core.multiarray.scalar", "numpy._core.multiarray.scalar"), partial(numpy_scalar, pickle, budget)
-        ),
+        "builtins.bytes": as_bytes,
+        "builtins.bytearray": as_bytes,
+        "__builtin__.bytes": as_bytes,
+        "__builtin__.bytearray": as_bytes,
+        "copyreg._reconstructor": _instance,
+        "copy_reg._reconstructor": _instance,
+        "numpy._core.multiarray.scalar": scalar,
+        "numpy.core.multiarray.scalar": scalar,
     }
 
 

@@ -36,8 +36,9 @@ def safetensors_entries(region: Region) -> Entries:
         shape = sizes(stated_shape)
         name = _torch_name(code)
         dtype = dtype_of(name)
-        found = unreadable_array(name, shape) if dtype is None else [("", array_in(region.part(start), shape, dtype))]
-        entries += below(key, found)
+        entries += below(
+            key, unreadable_array(name, shape) if dtype is None else [("", array_in(region.part(start), shape, dtype))]
+        )
         start += math.prod(shape) * _bits(code) // 8
     return entries
 
