@@ -216,7 +216,7 @@ class InertUnpickler(pickle._Unpickler):
         """A frame only tells how much to read ahead. Without frames, the stream's position is that of the instruction."""
         self._stream.read(8)
 
-    _INSTRUCTIONS: ClassVar[dict[bytes, Any]] = _STANDARD | {
+    INSTRUCTIONS: ClassVar[dict[bytes, Any]] = _STANDARD | {
         **dict.fromkeys((pickle.REDUCE, pickle.NEWOBJ), _call),
         pickle.NEWOBJ_EX: partial(_call, has_keywords=True),
         pickle.EMPTY_DICT: partial(_dictionary, is_marked=False),
@@ -236,6 +236,6 @@ class InertUnpickler(pickle._Unpickler):
     }
     dispatch: ClassVar = {
         code[0]: _counted(step)
-        for code, step in _INSTRUCTIONS.items()
+        for code, step in INSTRUCTIONS.items()
         if code not in (pickle.EXT1, pickle.EXT2, pickle.EXT4)  # these take real objects from a cache of the process
     }
