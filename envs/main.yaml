@@ -5,6 +5,7 @@ dependencies:
   - pip
   - pip:
       - av==18.1.0
+      - charset-normalizer==3.5.2
       - diffusers==0.42.1
       - filelock==4.2.11
       - huggingface_hub==2.4.0

@@ -6,6 +6,7 @@ dependencies:
   - pip:
       - ale-py==0.12.1
       - av==18.1.0
+      - charset-normalizer==3.5.2
       - faiss-gpu==1.15.1
       - filelock==4.2.11
       - huggingface_hub==2.4.0

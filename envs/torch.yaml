@@ -7,6 +7,7 @@ dependencies:
       - accelerate==1.15.0
       - ale-py==0.12.1
       - av==18.1.0
+      - charset-normalizer==3.5.2
       - diffusers==0.42.1
       - faiss-cpu==1.15.1
       - filelock==4.2.11

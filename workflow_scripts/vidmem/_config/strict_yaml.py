@@ -10,7 +10,7 @@ from typing import Any
 
 import yaml
 
-from .._base.lists.caption_text import MARKS
+from .._base.lists.text_encoding import unicode_codec
 from ..errors import VidmemError
 from .schema import SafeLoader
 
@@ -106,9 +106,8 @@ def _decoded(path: Path) -> str:
     """Text of a file in UTF-8. No other encoding is guessed, because Snakemake reads the file again, and only as UTF-8."""
     content = path.read_bytes()
     hint = "save the file as UTF-8; Notepad has that under Save as, Encoding"
-    marked = next((encoding for mark, encoding in MARKS if content.startswith(mark)), "utf-8")
-    if marked != "utf-8" or b"\0" in content[:2]:
-        raise VidmemError("text in UTF-8", "UTF-32" if "32" in marked else "UTF-16", str(path), hint)
+    if not (codec := unicode_codec(content)).startswith("utf-8"):
+        raise VidmemError("text in UTF-8", codec.upper(), str(path), hint)
     try:
         return content.decode("utf-8")
     except UnicodeDecodeError as error:

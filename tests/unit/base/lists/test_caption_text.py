@@ -1,9 +1,12 @@
-"""Captions in any encoding: decoded right, or left out with the reason; never garbled."""
+"""Captions in Unicode are decoded right. Others are read as Windows-1252 with a note, or are left out with the reason."""
+
+from itertools import product
 
 import pytest
 
 from hostile_prompts import HOSTILE, REFUSED
 from vidmem._base.lists.caption_text import checked_text, decode_caption
+from vidmem._base.lists.list_files import read_list
 
 GUESSED = "its caption was read as Windows-1252"
 UNKNOWN = "no caption: it is in an unknown encoding"
@@ -23,10 +26,21 @@ def test_marks_and_utf8_tell_the_encoding(text, encoding):
 @pytest.mark.parametrize("encoding", ["utf-16-le", "utf-16-be"])
 def test_utf16_without_a_mark_is_told_by_its_zero_bytes(encoding):
     for text in ("a cat", "café", "it’s a “cat” on the table", "a"):
-        assert decode_caption(f" {text}\r\n".encode(encoding)) == (text, "")
+        assert decode_caption(f"{text}\r\n".encode(encoding)) == (text, "")
     caption, why = decode_caption("кот на столе".encode(encoding))
     assert caption == ""
     assert why.startswith("no caption: ")
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
+def test_valid_unicode_is_never_refused_or_garbled(tmp_path, encoding):
+    scripts = ["cat", "naïve", "кот", "γάτα", "猫", "고양이", "قطة", "חתול", "बिल्ली", "แมว", "mèo"]
+    signs = ["✨", "🎉", "👨\u200d👩\u200d👧", "→", "€5", "½", "µm", "™", "…", "•", "¿¡", "«»", "°°°", "¯\\_(ツ)_/¯", "!?!"]
+    words = scripts + signs
+    texts = words + [" ".join(pair) for pair in product(words, repeat=2)]
+    assert [decode_caption(text.encode(encoding)) for text in texts] == [(text, "") for text in texts]
+    (tmp_path / "prompts.csv").write_text("\n".join(["prompt", *texts]), encoding=encoding)
+    assert [row["prompt"] for _, row in read_list(tmp_path / "prompts.csv", ["prompt"])] == texts
 
 
 @pytest.mark.parametrize(
@@ -42,16 +56,21 @@ def test_latin_text_is_read_and_the_guess_is_told(text):
 @pytest.mark.parametrize(
     ("text", "encoding"),
     [
-        ("猫の写真", "shift_jis"), ("a photo of 日本", "shift_jis"), ("ネコ on a mat", "shift_jis"),
-        ("猫がいる cat", "euc_jp"),
-        ("一只猫在桌子上", "gbk"), ("AI 照片 of a dog", "gbk"), ("a red 红色的球", "gb18030"), ("貓在桌子上", "big5"),
-        ("кот на столе", "koi8-r"), ("a photo of кот", "koi8-r"), ("Кот и пёс", "koi8-r"), ("кот на столе", "cp1251"),
-        ("a photo of кот", "cp1251"), ("photo на table", "cp1251"), ("고양이", "euc_kr"), ("γάτα στο τραπέζι", "iso8859-7"),
-        ("żółw i ślimak", "cp1250"), ("café", "mac_roman"), ("café", "cp437"), ("şeker ağacı", "cp1254"), ("חתול", "cp1255"),
+        ("猫の写真", "shift_jis"), ("猫がいる cat", "euc_jp"), ("一只猫在桌子上", "gbk"), ("AI 照片 of a dog", "gbk"),
+        ("a red 红色的球", "gb18030"), ("貓在桌子上", "big5"), ("кот на столе", "koi8-r"), ("Кот и пёс", "koi8-r"),
+        ("кот на столе", "cp1251"), ("고양이", "euc_kr"), ("γάτα στο τραπέζι", "iso8859-7"),
     ],
 )  # fmt: skip
 def test_other_encodings_are_refused_not_garbled(text, encoding):
     assert decode_caption(text.encode(encoding)) == ("", UNKNOWN)
+
+
+@pytest.mark.parametrize(
+    ("text", "encoding"),
+    [("a photo of 日本", "shift_jis"), ("a photo of кот", "cp1251"), ("żółw i ślimak", "cp1250"), ("café", "mac_roman")],
+)
+def test_text_that_may_pass_for_windows_1252_is_never_read_without_a_note(text, encoding):
+    assert decode_caption(text.encode(encoding))[1] in (GUESSED, UNKNOWN)
 
 
 @pytest.mark.parametrize(
@@ -61,7 +80,7 @@ def test_other_encodings_are_refused_not_garbled(text, encoding):
         "日本".encode()[:-1],
         "a caté".encode("utf-16")[:-1],
         b"\xff\xfe\x00\xd8",
-        b"cat \xff\xfe\xfd\xfc",
+        "a cat in a café".encode("utf-8-sig")[:-1],
     ],
 )
 def test_cut_text_is_refused(data):

@@ -16,8 +16,8 @@ from typing import NamedTuple
 from ...errors import VidmemError
 from ..file_faults import file_fault
 from ..formula_text import unguarded_text
-from .caption_text import MARKS
 from .list_faults import Faults
+from .text_encoding import unicode_codec
 
 CELL = 2**24
 """Most characters of a cell. The csv module's own limit of 131,072 is too low for long captions."""
@@ -81,7 +81,7 @@ def _own_header(path: Path, fits: Fits | None, separators: str) -> Header:
 
 def _on_errors(encoding: str) -> str:
     """How to read a user's list. In UTF-16 or UTF-32, bytes that are no text mean damage, which may shift all that follows."""
-    return "surrogateescape" if encoding == "utf-8-sig" else "strict"
+    return "surrogateescape" if encoding.startswith("utf-8") else "strict"
 
 
 def _find_header(path: Path, fits: Fits | None, separators: str, errors: str) -> Header:
@@ -103,13 +103,14 @@ def _cells(text: str, separator: str) -> list[str]:
 
 
 def encoding_of(path: Path) -> str:
-    """Encoding by the byte-order mark: Excel writes its `Unicode Text` in UTF-16. Without a mark UTF-8."""
+    """The codec of a list, from its first bytes. Excel writes its `Unicode Text` in UTF-16.
+
+    Windows-1252 is not guessed, because a wrong guess would change prompts and paths without a word.
+    """
     if fault := file_fault(path):
         raise VidmemError("a list", fault.reason, str(path))
     with open(path, "rb") as file:
-        start = file.read(4)
-    marked = next((encoding for mark, encoding in MARKS if start.startswith(mark)), "utf-8")
-    return {"utf-8": "utf-8-sig"}.get(marked, marked[:6])  # these skip the mark
+        return unicode_codec(file.read(4))
 
 
 def _rows(path: Path, header: Header, columns: Sequence[str], own: bool) -> Rows:

@@ -17,9 +17,10 @@ from pathlib import Path, PurePath, PurePosixPath
 from typing import Any, BinaryIO, NamedTuple
 
 from ..._base.file_faults import file_fault
-from ..._base.lists.caption_text import LONGEST, checked_text, decode_caption, decode_text, no_caption
+from ..._base.lists.caption_text import LONGEST, checked_text, decode_caption, no_caption
 from ..._base.lists.list_cells import first_line
 from ..._base.lists.list_files import cell_text, open_list
+from ..._base.lists.text_encoding import decode_text
 from ..._base.machine.faults import raise_if_machine_fault
 from ..._base.reasons import joined
 from ..._video.files import check_file

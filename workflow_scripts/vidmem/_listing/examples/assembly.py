@@ -33,8 +33,8 @@ from itertools import takewhile
 from pathlib import Path
 from typing import Any
 
-from ..._base.lists.caption_text import decode_text
 from ..._base.lists.list_columns import find_columns
+from ..._base.lists.text_encoding import decode_text
 from ..._base.reasons import Code, code_of
 from ..._datasets.items.item import Item, Place, has_own_files, readable
 from ..._datasets.items.roles import NO_PREVIEWS

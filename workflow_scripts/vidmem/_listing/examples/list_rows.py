@@ -14,10 +14,10 @@ from pathlib import Path
 from typing import Any, NamedTuple, Protocol
 
 from ..._base.formula_text import unguarded_text
-from ..._base.lists.caption_text import MARKS
 from ..._base.lists.delimited import ABOVE, CELL, SEPARATORS
 from ..._base.lists.list_cells import texts_of_cell
 from ..._base.lists.list_columns import find_columns
+from ..._base.lists.text_encoding import unicode_codec
 from ..._base.lists.workbooks import WORKBOOKS, open_sheet
 from ..folders.caption_lists import FILES
 from .annotations import COLUMN, DIGEST, digest_of
@@ -94,8 +94,8 @@ class TextRows:
     """
 
     def __init__(self, content: bytes, ending: str, names_file: Callable[[str], bool]) -> None:
-        self._mark, self._encoding = next((pair for pair in MARKS if content.startswith(pair[0])), (b"", "utf-8"))
-        self._text = content[len(self._mark) :].decode(self._encoding, "surrogateescape")
+        self._encoding = unicode_codec(content)
+        self._text = content.decode(self._encoding, "surrogateescape")
         self._names_file = names_file
         self._is_json = "json" in ending
         self._runs: list[list[_Span]] = []
@@ -118,7 +118,7 @@ class TextRows:
             pieces.append(self._text[done : run[0].start])
             pieces.append(separator.join(self._written(span, renamed) for span in run if span.row in numbers))
             done = run[-1].end
-        return self._mark + "".join([*pieces, self._text[done:]]).encode(self._encoding, "surrogateescape")
+        return "".join([*pieces, self._text[done:]]).encode(self._encoding, "surrogateescape")
 
     def _written(self, span: _Span, renamed: Mapping[str, str]) -> str:
         text = self._text[span.start : span.end]

@@ -14,7 +14,7 @@ from typing import Any
 
 import yaml
 
-from ..._base.lists.caption_text import decode_text
+from ..._base.lists.text_encoding import decode_text
 from ..._datasets.items.item import has_own_files
 from ..._datasets.items.roles import REGULARIZATION
 from ..corpus import list_source

@@ -19,8 +19,8 @@ from contextlib import suppress
 from functools import cached_property
 from pathlib import Path
 
-from ..._base.lists.caption_text import decode_text
 from ..._base.lists.list_columns import FURTHER_NAMES, find_columns
+from ..._base.lists.text_encoding import decode_text
 from ..._base.machine.faults import suppress_file_faults
 from ..._base.run_scratch import temporary_folder
 from ..._video.files import File, check_file, open_content

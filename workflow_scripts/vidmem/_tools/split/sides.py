@@ -39,7 +39,7 @@ from PIL import Image
 from ..._base.file_faults import file_fault
 from ..._base.folder_walk import walk_folder
 from ..._base.identity import hash_text
-from ..._base.lists.caption_text import decode_text
+from ..._base.lists.text_encoding import decode_text
 from ..._base.machine.faults import raise_if_machine_fault
 from ..._base.machine.system import legal_name
 from ..._datasets.contents import content_at
