@@ -87,7 +87,7 @@ def test_cut_text_is_refused(data):
     assert decode_caption(data) == ("", UNKNOWN)
 
 
-@pytest.mark.parametrize("data", [b"a cat\0", b"cat\0dog\0", b"\0" * 6, "a\ufffdcat".encode(), "a cat".encode("utf-32-le")])
+@pytest.mark.parametrize("data", [b"a cat\0", b"cat\0dog\0", b"\0" * 8, "a\ufffdcat".encode()])
 def test_bytes_with_forbidden_characters_give_no_caption(data):
     caption, why = decode_caption(data)
     assert caption == ""

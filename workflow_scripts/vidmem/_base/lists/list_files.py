@@ -5,8 +5,7 @@ Pickles are refused, because reading a pickle runs its code. Standard library on
 
 Special cases:
     * JSON Lines end in `.jsonl` or `.ndjson`. The cells of a text table may be separated by commas, semicolons, tabs or `|`.
-    * A byte-order mark may name another encoding than UTF-8. Columns that are not used may have yet another one, such as
-      Windows-1252.
+    * A list is in UTF-8, UTF-16 or UTF-32. Columns that are not used may have another encoding, such as Windows-1252.
     * The header is the first of 20 lines that has the columns. Case, spaces and `_` in their names are ignored.
     * If a list lacks the usual names of the file and the text, those of trainers and papers work, such as `video_path`,
       `media_path`, `cap`, `sentence` or `prompt_en`.
