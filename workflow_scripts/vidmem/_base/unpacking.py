@@ -7,9 +7,7 @@ import copy
 import gzip
 import io
 import lzma
-import struct
 import zipfile
-import zlib
 from collections.abc import Callable, Iterator
 from functools import partial
 from typing import IO
@@ -17,6 +15,10 @@ from typing import IO
 BLOCK_BYTES = 2**16
 MAX_DICTIONARY_BYTES = 2**29
 """Most memory of LZMA's decoder. The highest presets of xz and 7-Zip need 64 to 256 MiB."""
+LZMA_BLOCK_BYTES = 2**12
+"""In Python 3.11.2, zipfile unpacks all LZMA data that it reads at once. This many bytes give at most 30 MB."""
+LZMA_END_MARK = 2
+"""The flag of a zip's member whose LZMA data has an end mark."""
 Decompressor = bz2.BZ2Decompressor | lzma.LZMADecompressor
 
 
@@ -41,60 +43,44 @@ def _streams(file: IO[bytes], new: Callable[[], Decompressor]) -> Iterator[bytes
     data = b""
     while data := data or file.read(BLOCK_BYTES):
         if data := data.lstrip(b"\0"):
-            yield from _stream(file, decompressor := new(), data)
-            if not decompressor.eof:
-                raise EOFError("the compressed data ends too early")
+            decompressor = new()
+            while not decompressor.eof:
+                if decompressor.needs_input and not (data := data or file.read(BLOCK_BYTES)):
+                    raise EOFError("the compressed data ends too early")
+                yield decompressor.decompress(data, BLOCK_BYTES)
+                data = b""
             data = decompressor.unused_data
 
 
-def _stream(file: IO[bytes], decompressor: Decompressor, data: bytes = b"") -> Iterator[bytes]:
-    while not decompressor.eof and (not decompressor.needs_input or (data := data or file.read(BLOCK_BYTES))):
-        yield decompressor.decompress(data, BLOCK_BYTES)
-        data = b""
-
-
 def member_blocks(archive: zipfile.ZipFile, info: zipfile.ZipInfo) -> Iterator[bytes]:
-    """The content of a member of a zip. zipfile would unpack any amount of bzip2 or LZMA at once.
+    """The content of a member of a zip.
 
     Raises:
         zipfile.BadZipFile: it has another size or checksum than it states. Damaged data raises the errors of its library.
     """
-    size = checksum = 0
+    size = 0
     for block in _member_blocks(archive, info):
         if (size := size + len(block)) > info.file_size:
-            if info.compress_type != zipfile.ZIP_LZMA or info.flag_bits & 2:
-                raise zipfile.BadZipFile("a member holds more than it states")
-            block = block[: info.file_size - size]  # LZMA without an end mark goes on with what is left in its decoder
-        checksum = zlib.crc32(block, checksum)
-        yield block
-        if size > info.file_size:
             break
-    if size < info.file_size or checksum != info.CRC:
-        raise zipfile.BadZipFile("a member does not have the size and the checksum that it states")
+        yield block
+    if size != info.file_size:
+        raise zipfile.BadZipFile("a member does not have the size that it states")
 
 
 def _member_blocks(archive: zipfile.ZipFile, info: zipfile.ZipInfo) -> Iterator[bytes]:
-    unchecked = copy.copy(info)
-    del unchecked.CRC
-    own = info.compress_type in (zipfile.ZIP_BZIP2, zipfile.ZIP_LZMA)
-    unchecked.compress_type = zipfile.ZIP_STORED if own else info.compress_type
-    unchecked.file_size = info.compress_size if own else info.file_size + 1
-    with archive.open(unchecked) as stream:
-        if not own:
-            yield from iter(partial(stream.read, BLOCK_BYTES), b"")
-        else:
-            bzip2 = info.compress_type == zipfile.ZIP_BZIP2
-            yield from _stream(stream, bz2.BZ2Decompressor() if bzip2 else _lzma_of(stream.read(9), info.file_size))
-
-
-def _lzma_of(header: bytes, size: int) -> lzma.LZMADecompressor:
-    """The decoder of a member of `size` bytes. Source: PKWARE's APPNOTE.TXT, 5.8.8."""
-    if len(header) < 9:
-        raise EOFError("the compressed data ends too early")
-    bits, dictionary = struct.unpack("<4xBI", header)
-    dictionary = max(4096, min(dictionary, size, MAX_DICTIONARY_BYTES))
-    stated = {"id": lzma.FILTER_LZMA1, "lc": bits % 9, "lp": bits // 9 % 5, "pb": bits // 45, "dict_size": dictionary}
-    return lzma.LZMADecompressor(lzma.FORMAT_RAW, filters=[stated])
+    asked = copy.copy(info)
+    if info.compress_type == zipfile.ZIP_BZIP2:
+        # In Python 3.11.2, zipfile unpacks any amount of bzip2 at once. The format has checksums of its own.
+        asked.compress_type, asked.file_size = zipfile.ZIP_STORED, info.compress_size
+        del asked.CRC
+        with archive.open(asked) as stream:
+            yield from _streams(stream, bz2.BZ2Decompressor)
+        return
+    is_lzma = info.compress_type == zipfile.ZIP_LZMA
+    if not is_lzma or info.flag_bits & LZMA_END_MARK:
+        asked.file_size += 1  # zipfile stops at the stated size, which would hide that a member is longer
+    with archive.open(asked) as stream:
+        yield from iter(partial(stream.read, LZMA_BLOCK_BYTES if is_lzma else BLOCK_BYTES), b"")
 
 
 def joined(blocks: Iterator[bytes], most: int | None = None) -> bytes:

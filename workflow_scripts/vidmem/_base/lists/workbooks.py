@@ -1,4 +1,8 @@
-"""Lists that were saved as Excel workbooks. No formula is computed, and no macro runs."""
+"""Lists that were saved as Excel workbooks. No formula is computed, and no macro runs.
+
+pandas.read_excel cannot replace openpyxl here. It gives an empty cell for `#REF!` and for a formula without a saved value.
+It also pads all rows to the widest one, so that a file of a few kilobytes can fill the memory.
+"""
 
 from __future__ import annotations
 

@@ -1,14 +1,7 @@
 """Zip and tar files, also tars that were joined with cat, read where they lie. Standard library only.
 
-No name of a member becomes a path on a disk.
-
-Special cases:
-    * Each job unpacks a compressed tar into a temporary file.
-    * Tars that were joined with `cat` are read whole. If a later tar repeats a name, its members lie below `tar 2/`, `tar 3/`
-      and so on.
-    * If zips were joined, only the last is read. Such a file counts as damaged, and so does a tar with a hole of zeros.
-    * A member that unpacks to more than its stated size is `undecodable`.
-    * A member whose path exceeds the limits is read under a name without the middle of the path.
+No name of a member becomes a path on a disk. Each job unpacks a compressed tar into a temporary file.
+Of zips that were joined, only the last is read. Such a file counts as damaged, and so does a tar with a hole of zeros.
 """
 
 from __future__ import annotations
@@ -199,7 +192,7 @@ def _zip(path: Path, most_gb: float) -> Archive:
         _add(members, info.filename, Member(info.file_size, partial(read, info), info, problem))
     with open(path, "rb") as start:  # a zip is listed from its end, and so only the last one of several
         follows_another = start.read(4) == b"PK\3\4" and all(info.header_offset for info in file.infolist())
-    damage = "it begins with another zip, which is not listed: keep zips apart" * follows_another
+    damage = "it begins with another zip, which is not listed: keep zips apart" if follows_another else ""
     return Archive(members, partial(member_blocks, file), damage)
 
 

@@ -1,6 +1,7 @@
-"""List the members of a tar file from its headers, also if it is damaged or was joined from several with cat.
+"""List the members of a tar file with tarfile, also if it is damaged or was joined from several with cat.
 
-This module uses the standard library only.
+tarfile's option ignore_zeros also skips a damaged header, and with it a member, without an error. So each of the joined tars is
+opened by itself, and what lies between them is checked. This module uses the standard library only.
 """
 
 from __future__ import annotations
