@@ -40,7 +40,7 @@ def test_what_makes_no_file_of_the_audit_runs_beside_it(running, run):
 
 def test_another_audit_runs_beside_it(running, run):
     run(running, "--cores", "2", "results/other/data/corpus-tiny/0.frames.npy", *changed(running, "run", "other"))
-    assert [path.name for path in (running / "results").glob("*.lock")] == ["smoke.lock"]
+    assert [path.name for path in (running / "results").glob("[!.]*.lock")] == ["smoke.lock"]
 
 
 @pytest.mark.slow

@@ -1,7 +1,7 @@
 """Locks of files, and the locks that a run holds until it ends. The kernel drops a lock when its process dies, however it dies.
 
-Some file systems of clusters know no locks, or let them hold on one node only. So a run also renews the date of each lock file
-that it holds. Another node sees by this date whether the run is alive.
+Some file systems of clusters know no locks, or let them hold on one node only. So a run also holds a lease of filelock:
+a second file, which only one process can create, and which expires unless that process renews it.
 """
 
 from __future__ import annotations
@@ -11,7 +11,6 @@ import errno
 import os
 import platform
 import sys
-import threading
 import time
 from collections.abc import Iterator, Mapping
 from pathlib import Path
@@ -23,9 +22,8 @@ from .system import WINDOWS
 NO_LOCKS = {errno.ENOLCK, errno.ENOTSUP, errno.ENOSYS}
 HOLDER = "process "
 """How the text of a lock begins. A file such as uv.lock is the user's."""
-BEAT_S = 5.0
-PATIENCE_S = 30.0
-"""Seconds without a new date after which a run on another node is taken for dead."""
+LEASE_S = 30.0
+"""Seconds without a renewal of its lease after which a run on another node is taken for dead."""
 
 
 def lock_file(path: Path) -> tuple[BinaryIO, bool]:
@@ -74,23 +72,14 @@ def hold_locks(hints: Mapping[Path, str]) -> Iterator[list[int]]:
     Raises:
         VidmemError: another run holds one of them, or one cannot be written.
     """
-    held: dict[Path, BinaryIO] = {}
-    ended = threading.Event()
-    beats = threading.Thread(target=_renew, args=(held, ended), daemon=True)
-    try:
-        for path, hint in hints.items():
-            held[path] = _take(path, hint)
-        beats.start()
-        yield [file.fileno() for file in held.values()]
-    finally:
-        ended.set()
-        if beats.ident:
-            beats.join()
-        for path, file in held.items():
-            if _is_at(path, file):  # not if it was unlocked by hand, and another run has it now
-                with contextlib.suppress(PermissionError):  # on Windows, the next run has opened it
-                    released_path(file, path).unlink()
-            file.close()
+    with contextlib.ExitStack() as held:
+        yield [held.enter_context(_holding(path, hint)) for path, hint in hints.items()]
+
+
+def remove_lock(path: Path) -> None:
+    """Remove the files of a run's lock, whoever holds it."""
+    path.unlink(missing_ok=True)
+    _lease_of(path).unlink(missing_ok=True)
 
 
 @contextlib.contextmanager
@@ -131,32 +120,57 @@ def released_path(file: BinaryIO, path: Path) -> Path:
     return path
 
 
-def _take(path: Path, hint: str) -> BinaryIO:
-    """Lock a file and write into it who holds it. Without locks, two starts at the same moment are not noticed."""
-    try:
-        path.parent.mkdir(parents=True, exist_ok=True)
-        file, known = lock_file(path)
-    except BlockingIOError as error:
-        raise _taken(path, hint) from error
-    except OSError as error:
-        raise VidmemError("a lock file that can be written", error.strerror, str(path), "or add --nolock") from error
-    holder = _holder(file)
-    if holder.strip("\0") and not holder.startswith(HOLDER):  # a crash of the machine may leave zeros
-        file.close()
-        raise VidmemError(
-            "a lock of vidmem, or no file", "a file with other content", str(path), "move it, or take another name"
-        )
-    if holder and not (known and holder.endswith(f" on {platform.node()}")) and _is_renewed(path):
-        file.close()
-        raise _taken(path, hint)
-    if holder:
-        print(f"{path}: {holder}, was killed. If jobs of it still run, end them.", file=sys.stderr)
-    with contextlib.suppress(OSError):  # on a full disk the lock holds, too
-        file.truncate(0)
-        told = f"{HOLDER}{os.getpid()}, since {time.strftime('%Y-%m-%d %H:%M:%S')}, on {platform.node()}"
-        os.lseek(file.fileno(), WINDOWS, os.SEEK_SET)
-        os.write(file.fileno(), told.encode())
-    return file
+@contextlib.contextmanager
+def _holding(path: Path, hint: str) -> Iterator[int]:
+    """Hold the kernel's lock of a file and its lease, and write into the file who holds them. Yields its descriptor."""
+    with contextlib.ExitStack() as held:
+        try:
+            path.parent.mkdir(parents=True, exist_ok=True)
+            file = held.enter_context(lock_file(path)[0])
+            holder = _holder(file).strip("\0")  # a crash of the machine may leave zeros
+            if holder and not holder.startswith(HOLDER):
+                got = "a file with other content"
+                raise VidmemError("a lock of vidmem, or no file", got, str(path), "move it, or take another name")
+            held.enter_context(_leased(path))
+        except BlockingIOError as error:
+            raise _taken(path, hint) from error
+        except TimeoutError as error:  # filelock never takes over an empty lease, which a crash of the machine may leave
+            raise _taken(path, f"{hint}. If no run is alive, also delete {_lease_of(path)}") from error
+        except OSError as error:
+            remedy = "make room on the disk, or make the folder writable"
+            raise VidmemError("a lock file that can be written", error.strerror, str(path), remedy) from error
+        if not _is_at(path, file):  # its holder has ended while this process waited for the lease
+            raise _taken(path, hint)
+        held.callback(_remove_own, path, file)
+        if holder:
+            print(f"{path}: {holder}, was killed. If jobs of it still run, end them.", file=sys.stderr)
+        with contextlib.suppress(OSError):  # the locks hold without this text, too
+            file.truncate(0)
+            told = f"{HOLDER}{os.getpid()}, since {time.strftime('%Y-%m-%d %H:%M:%S')}, on {platform.node()}"
+            os.lseek(file.fileno(), WINDOWS, os.SEEK_SET)
+            os.write(file.fileno(), told.encode())
+        yield file.fileno()
+
+
+def _leased(path: Path) -> contextlib.AbstractContextManager[object]:
+    """Take the lease of a lock file. Raises TimeoutError if its holder keeps renewing it."""
+    from filelock import SoftFileLease
+
+    lease = SoftFileLease(_lease_of(path), lease_duration=LEASE_S, thread_local=False)
+    with contextlib.suppress(TimeoutError):
+        return lease.acquire(timeout=LEASE_S / 30)
+    print(f"{path}: looking whether another run is alive, for about {LEASE_S:.0f} s", file=sys.stderr)
+    return lease.acquire(timeout=1.2 * LEASE_S)
+
+
+def _lease_of(path: Path) -> Path:
+    return path.with_name(f".{path.name}")
+
+
+def _remove_own(path: Path, file: BinaryIO) -> None:
+    if _is_at(path, file):  # not if it was unlocked by hand, and another run has it now
+        with contextlib.suppress(PermissionError):  # on Windows, the next run has opened it
+            released_path(file, path).unlink()
 
 
 def _holder(file: BinaryIO) -> str:
@@ -169,28 +183,3 @@ def _taken(path: Path, hint: str) -> VidmemError:
     with contextlib.suppress(OSError), open(path, "rb") as file:
         holder = _holder(file)
     return VidmemError("no other run that makes the same files", holder or "one that has just begun or ended", str(path), hint)
-
-
-def _renew(held: dict[Path, BinaryIO], ended: threading.Event) -> None:
-    while not ended.wait(BEAT_S):
-        for path, file in held.items():
-            with contextlib.suppress(OSError):
-                os.utime(path if WINDOWS else file.fileno())
-
-
-def _is_renewed(path: Path) -> bool:
-    """Whether the holder of a lock, on another node or without locks, renews the date of its file."""
-    print(f"{path}: looking whether that run is alive, for up to {PATIENCE_S:.0f} s", file=sys.stderr)
-    first, until = _date(path), time.monotonic() + PATIENCE_S
-    while time.monotonic() < until:
-        time.sleep(PATIENCE_S / 30)
-        if _date(path) != first:
-            return True
-    return False
-
-
-def _date(path: Path) -> int:
-    """Date of a file as its server has it: NFS asks the server when a file is opened. 0 if it is gone."""
-    with contextlib.suppress(FileNotFoundError), open(path, "rb") as file:
-        return os.fstat(file.fileno()).st_mtime_ns
-    return 0

@@ -16,7 +16,7 @@ import atexit
 import contextlib
 import os
 
-from ..._base.machine.file_locks import hold_locks
+from ..._base.machine.file_locks import hold_locks, remove_lock
 from ..._run.door import LOCKED, lock_of
 from ..run.context import Run
 from ..snakemake_internals.directives import refusing
@@ -65,7 +65,7 @@ class Locks:
     def remove(self) -> None:
         """Remove the lock files of this run's places, whoever holds them."""
         for place in self._places:
-            lock_of(place).unlink(missing_ok=True)
+            remove_lock(lock_of(place))
 
     def _hint_of(self, place: str) -> str:
         """What to do if another run holds the lock of a place."""
