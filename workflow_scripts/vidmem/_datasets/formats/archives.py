@@ -1,7 +1,7 @@
 """Zip and tar files, also tars that were joined with cat, read where they lie. Standard library only.
 
 No name of a member becomes a path on a disk. Each job unpacks a compressed tar into a temporary file.
-Of zips that were joined, only the last is read. Such a file counts as damaged, and so does a tar with a hole of zeros.
+If zips were joined, only the last is read. Such a file counts as damaged, and so does a tar with a hole of zeros.
 """
 
 from __future__ import annotations
