@@ -87,7 +87,7 @@ def check_light() -> None:
     import vidmem
 
     size = sum(path.stat().st_size for path in Path(sysconfig.get_path("purelib")).rglob("*") if path.is_file())
-    expect(f"under 1.5 GB without torch, at {size / 1e9:.2f} GB", (size < 1.5e9, find_spec("torch")), (True, None))
+    expect(f"under 1.3 GB without torch, at {size / 1e9:.2f} GB", (size < 1.3e9, find_spec("torch")), (True, None))
     write_films()
     command(
         "audit", "--training", "training", "--generated", "generated", "--fail-on-copies", "--fail-on-inconclusive", status=3

@@ -5,8 +5,8 @@ Only these files are tried. Most are damaged and fail again. Then their shard st
 Special cases:
     * After an update of vidmem, a corpus of over 200,000 items tries 20 undecodable files again for each cause of failure.
       It tries the others only if one of these can be read.
-    * Failed files are tried again when vidmem's reader, PyAV, Pillow or OpenCV has changed, unless you add `--rerun-triggers
-      mtime`.
+    * Failed files are tried again when vidmem's reader, PyAV, Pillow, OpenCV or tifffile has changed, unless you add
+      `--rerun-triggers mtime`.
     * If a file gets a new status, its shard's descriptors, the searches and the inversions are computed again. Prompts and
       samples are kept, except the samples of a model with `first_frame`, or with a `prompts.rank` of `curated` or
       `duplicates`. The run asks for `--forcerun` before it replaces samples or inversions.
@@ -35,7 +35,7 @@ if TYPE_CHECKING:
     from .._datasets.items.item import Item
     from .._datasets.reading import Wanted
 
-DECODERS = {"av": "av", "PIL": "pillow", "pillow_heif": "pillow-heif", "cv2": "opencv-python-headless"}
+DECODERS = {"av": "av", "PIL": "pillow", "pillow_heif": "pillow-heif", "cv2": "opencv-python-headless", "tifffile": "tifffile"}
 """Module that decodes or resizes footage -> its distribution."""
 
 

@@ -82,8 +82,6 @@ FEATURES = Layout(
         "the motion filter tests: `magnitude`, `area`, `energy`, `residual` and `entropy`.",
         "data/<set>/<shard>.pooled.npy": "The flow for `wofs_k`, with damped magnitudes and pooled to 16 x 16, float16 [P, "
         "512]. Whole videos have none.",
-        "data/<set>/<shard>.measured.<suffix>": "The pooled flow and the row table for an audit of [format 1](formats.md), "
-        "whose flows lack them.",
         "data/<set>/<shard>.regions.npy, data/<set>/<shard>.regions.parquet": "With `regions.use`: descriptors of regions, "
         "float16 [R, 512], of unit norm. The `box` has left, top, width and height as fractions, and is empty for a whole "
         "frame.",

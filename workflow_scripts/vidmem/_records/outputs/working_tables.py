@@ -116,7 +116,6 @@ NEIGHBOURS = Layout(
     {
         "frames, speed": "For `cofs`: the frame pairs in the segment, and the pairs of the reference for each pair of the "
         "query.",
-        "kind": "The [former name](formats.md#names-that-were-replaced) of the metric.",
     },
     title="Nearest neighbours",
 )
