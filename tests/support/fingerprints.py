@@ -18,8 +18,6 @@ import numpy as np
 import pandas as pd
 from safetensors.numpy import load_file
 
-from vidmem._compat.reason_codes import CODE_COLUMNS, with_clip_codes
-
 Fingerprint = str | dict[str, Any]
 Parts = Iterator[tuple[str, Any]]
 
@@ -28,6 +26,8 @@ LONGEST_TEXT = 80
 """Characters up to which exact values are recorded as they are. Longer ones are recorded as a hash."""
 MACHINE_DEPENDENT = {"pixels", "fingerprint", "device", "gpu", "seconds"}
 """Columns and keys that are left out: hashes of pixels and of video files, and where and how long a job ran."""
+REASON_CODES = {"reason_code", "reason_detail"}
+"""Columns that are left out because they restate the column reason. test_reason_codes.py checks them."""
 FROM_FLOATS = {"energy", "fields"}
 """Columns of whole numbers that are computed from optical flow. They are compared within a tolerance, as floats are."""
 
@@ -76,7 +76,7 @@ def array_parts(path: Path) -> Parts:
 
 def table_parts(path: Path) -> Parts:
     table = pd.read_parquet(path)
-    for name in table.columns.difference([*MACHINE_DEPENDENT, *derivable_columns(table)]):
+    for name in table.columns.difference([*MACHINE_DEPENDENT, *REASON_CODES]):
         if name == "provenance":
             yield from provenance_parts(table[name])
         elif name in FROM_FLOATS:
@@ -86,17 +86,6 @@ def table_parts(path: Path) -> Parts:
                 yield f"value of {quantity}", values
         else:
             yield name, table[name]
-
-
-def derivable_columns(table: pd.DataFrame) -> list[str]:
-    """The columns of codes that equal those which a clip table of an earlier release gets when it is loaded.
-
-    They are no new output, because a stored shard without them is as good. Codes that differ are compared like any column.
-    """
-    if not CODE_COLUMNS <= {*table.columns}:
-        return []
-    derived = with_clip_codes(table)
-    return [name for name in CODE_COLUMNS if derived[name].tolist() == table[name].tolist()]
 
 
 def provenance_parts(column: pd.Series) -> Parts:

@@ -18,7 +18,7 @@ OF_RUNS = (
 """What a run loads, besides the libraries of the scripts."""
 ENTRIES = ("_cli/command", "_workflow/hooks/lifecycle", "_workflow/run/context")
 """Where the command and the Snakefile enter the library."""
-ON_DEMAND = ("_models/families/", "_compat/forwarding/", "_workflow/snakemake_internals/patches/")
+ON_DEMAND = ("_models/families/", "_workflow/snakemake_internals/patches/")
 """These are loaded only where another module imports them: some change how diffusers or Snakemake behave."""
 
 

@@ -5,10 +5,10 @@ import contextlib
 import pytest
 
 import vidmem
+from command_calls import snakemake_call
 from hostile_names import FOLDERS
 from trainer_folders import fill, view
 from vidmem._audit.report.exhibits.undrawn import is_drawn
-from vidmem._cli.command import snakemake_call
 
 TRAINING, FILE = "{clips} <all>", "x\r=1+1.png"
 SMALL = ["--cores", "2", "--config", "descriptors={preset: sscd-distilled-160}"]

@@ -9,8 +9,8 @@ import pandas as pd
 import pytest
 import yaml
 
+from command_calls import snakemake_call
 from long_videos import seconds, write
-from vidmem._cli.command import snakemake_call
 
 pytestmark = pytest.mark.slow
 TRAINING = {

@@ -10,8 +10,8 @@ import shutil
 
 import pytest
 
+from command_calls import snakemake_call
 from vidmem._cli.arguments import WITHOUT_SNAKEMAKE, parse
-from vidmem._cli.command import snakemake_call
 from workflow_helpers import ROOT, SMOKE
 
 PAGES = sorted([ROOT / "README.md", *(ROOT / "docs").rglob("*.md"), *ROOT.glob("benchmarks/studies/*/*.md")])

@@ -11,12 +11,12 @@ from PIL import Image
 from skimage import data
 
 import vidmem
+from command_calls import snakemake_call
 from forked_snakemake import command
 from long_videos import seconds, write
 from output_layouts import check_files, check_keys, undeclared
 from vidmem._audit.decide.review import contents_of
 from vidmem._base.seeding import seed_of
-from vidmem._cli.command import snakemake_call
 from vidmem._records.outputs import duplicates as layouts
 from vidmem._video.keyframes import keyframes
 from vidmem.errors import VidmemError

@@ -5,9 +5,9 @@ import contextlib
 import pandas as pd
 import pytest
 
+from command_calls import snakemake_call
 from museum.make import QUICK, write_photograph
 from training_sets import contents, write_set
-from vidmem._cli.command import snakemake_call
 
 
 @pytest.mark.slow

@@ -11,8 +11,8 @@ import pytest
 import skimage.data
 import yaml
 
+from command_calls import snakemake_call
 from long_videos import FPS, write
-from vidmem._cli.command import snakemake_call
 
 
 def clip(photograph, times, pan=0, turn=1.0):

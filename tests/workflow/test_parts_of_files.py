@@ -10,12 +10,13 @@ import pytest
 import yaml
 
 import vidmem
+from command_calls import write_audit
 from long_videos import seconds, write
 from robot_sets import robot_set
 from trainer_folders import encoded, fill, view
 from training_sets import contents
 from vidmem._listing.corpus import list_corpus
-from vidmem._workflow.setup.folder_audit import completed_config, write_audit
+from vidmem._workflow.setup.folder_audit import completed_config
 from vidmem._workflow.setup.sides import settle
 
 pytestmark = pytest.mark.usefixtures("without_flow")

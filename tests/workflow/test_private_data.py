@@ -14,12 +14,12 @@ import pytest
 from PIL import Image
 
 import vidmem
+from command_calls import snakemake_call
 from long_videos import film, seconds, write
 from rough_flow import rough_flow
 from vidmem._audit import steps
 from vidmem._base.cache import unpacked_value
 from vidmem._base.machine.file_locks import hold_locks
-from vidmem._cli.command import snakemake_call
 from vidmem._datasets.items import guesses
 from vidmem._run.door import RunFolder
 

@@ -17,6 +17,7 @@ import torch
 from PIL import Image
 
 import vidmem
+from command_calls import snakemake_call
 from forked_snakemake import command
 from long_videos import EDITS, film, resized, seconds, write
 from museum.make import MUSEUM, releases_in, unpack
@@ -26,7 +27,6 @@ from trainer_folders import fill, view
 from vidmem._api.inputs import many_items
 from vidmem._audit.extract import indexing
 from vidmem._audit.report.phrases import THREE_WORDS
-from vidmem._cli.command import snakemake_call
 from vidmem._datasets.reading import read_item
 from vidmem._listing.own_layouts import list_folder
 from vidmem._workflow.estimate.dry_run import parse_job_stats

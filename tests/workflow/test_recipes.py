@@ -55,7 +55,6 @@ STAGES = {
     "read_features": Stage("windows", FLOW, ["data/corpus-streamed/0.*"]),
     "describe_frames": Stage("windows", COMPUTED, ["data/corpus-tiny/0.descriptors.*"]),
     "compute_flow": Stage("windows", FLOW, ["data/corpus-tiny/0.flows.*", "data/corpus-tiny/0.pooled.npy"]),
-    "measure_flow": Stage("windows", FLOW, ["data/corpus-tiny/0.measured.*"]),
     "fit_background": Stage("windows", FLOW, ["background/tiny.parquet"]),
     "train_index": Stage("windows", FLOW, ["index/tiny/*.trained"]),
     "fill_index": Stage("windows", FLOW, ["index/tiny/*.part"]),

@@ -15,13 +15,13 @@ import pytest
 from PIL import Image
 
 import vidmem
+from command_calls import snakemake_call
 from long_videos import FPS, film, seconds, write
 from rough_flow import rough_flow
 from vidmem._api.results import read_matches
 from vidmem._audit.extract import indexing
 from vidmem._audit.pipeline import records
 from vidmem._base import cache as cache_module
-from vidmem._cli.command import snakemake_call
 from vidmem._datasets import reading
 from vidmem._datasets import recording as recording_module
 from vidmem._datasets.items.item import Place

@@ -5,8 +5,8 @@ import contextlib
 import pandas as pd
 import pytest
 
+from command_calls import snakemake_call
 from long_videos import EDITS, seconds, write
-from vidmem._cli.command import snakemake_call
 
 pytestmark = pytest.mark.slow
 FOLDERS = ["--training", "training", "--generated", "made", "--held-out", "held", "--cores", "2"]

@@ -14,10 +14,10 @@ import pyarrow.parquet as pq
 import pytest
 import yaml
 
+from command_calls import snakemake_call
 from trainer_folders import animated, fill, grid, pan, photograph, view
 from vidmem._audit.report.phrases import lost_seconds
 from vidmem._base.checksums import sign_table
-from vidmem._cli.command import snakemake_call
 from vidmem._tools.gate.comparison import compare_verdicts
 from vidmem._tools.gate.limits import check_complete
 from vidmem.errors import VidmemError

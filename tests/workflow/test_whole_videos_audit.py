@@ -10,8 +10,8 @@ import pandas as pd
 import pytest
 import yaml
 
+from command_calls import snakemake_call
 from long_videos import EDITS, film, seconds, write
-from vidmem._cli.command import snakemake_call
 from workflow_helpers import SMOKE
 
 FOLDERS = ["--training", "training", "--generated", "made"]

@@ -7,11 +7,12 @@ import pytest
 import yaml
 
 from checkpoints import save_checkpoint
+from command_calls import snakemake_call
 from hostile_names import FOLDERS
 from refusals import refused
 from trainer_folders import fill, view
 from vidmem._cli.arguments import COMMANDS
-from vidmem._cli.command import main, snakemake_call
+from vidmem._cli.command import main
 from vidmem._config.completion import complete_config
 from vidmem.errors import VidmemError
 from workflow_helpers import ROOT

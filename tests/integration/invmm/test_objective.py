@@ -5,7 +5,7 @@ import pytest
 import torch
 
 from vidmem._invmm.method.acceptance import AcceptanceRule, accept
-from vidmem._invmm.method.objective import divergence, nats_per_image
+from vidmem._invmm.method.objective import divergence
 from vidmem._invmm.method.plans import WeightRule, plan_of
 from vidmem._invmm.method.schedule import AdaptiveWeights
 
@@ -17,7 +17,6 @@ def test_divergence_is_that_of_torch(stream):
     exact = torch.distributions.kl_divergence(normal(mean, (log_variance / 2).exp()), normal(0.0, 1.0)).mean((1, 2))
     assert torch.allclose(sum(parts), exact)
     assert all((part >= 0).all() for part in parts)
-    assert nats_per_image(float(exact[0]), 8) == pytest.approx(8 * float(exact[0]))
 
 
 def test_weights_follow_the_table_written_by_hand():

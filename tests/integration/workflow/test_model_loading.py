@@ -11,6 +11,7 @@ import pytest
 import yaml
 
 import small_data
+from command_calls import write_audit
 from vidmem._base.machine.devices import Device, try_lock
 from vidmem._base.store import save_json
 from vidmem._cli.arguments import parse
@@ -27,7 +28,7 @@ from vidmem._workflow.loading.choice import Loading
 from vidmem._workflow.loading.generation import Generation
 from vidmem._workflow.loading.machines import H100, machine_of
 from vidmem._workflow.setup import model_loading
-from vidmem._workflow.setup.folder_audit import completed_config, run_of, write_audit, write_configuration
+from vidmem._workflow.setup.folder_audit import completed_config, run_of, write_configuration
 from vidmem._workflow.setup.folder_options import OF_MODEL, PROMPTING
 from vidmem._workflow.setup.user_edits import WRITTEN, edits_of
 from vidmem._workflow.sizing.costs import CostModel

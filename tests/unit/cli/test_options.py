@@ -5,8 +5,8 @@ import json
 import pytest
 from snakemake.cli import get_argument_parser
 
+from command_calls import snakemake_call
 from vidmem._cli.arguments import parse, parser, snakemake_options
-from vidmem._cli.command import snakemake_call
 from vidmem._config.typed_settings import type_settings
 from vidmem.errors import VidmemError
 

@@ -7,8 +7,8 @@ import pytest
 import yaml
 from PIL import Image
 
+from command_calls import snakemake_call
 from vidmem._cli.arguments import parse
-from vidmem._cli.command import snakemake_call
 from vidmem._cli.follow_options import check_follow
 from vidmem._listing.samples.listing import list_made
 from vidmem._workflow.setup import given_sets

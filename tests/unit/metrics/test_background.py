@@ -18,7 +18,6 @@ from vidmem._metrics.background import (
     LEAST,
     POWER,
     blended_background,
-    check_background,
     check_origin,
     fit_background,
     load_background,
@@ -200,24 +199,10 @@ def test_bad_flows_are_refused(stream):
     refused(lambda: whitened_fields(pooled, EVEN), "finite fields", "pooled")
 
 
-def test_too_few_fields_are_an_error_and_still_images_need_none(stream):
-    few = fit_background("corpus-x", "dis", [("a", smooth(stream, LEAST - 1))])
-    refused(
-        lambda: check_background(few, 100, "corpus x"),
-        f"at least {LEAST} flow fields",
-        str(LEAST - 1),
-        "corpus x",
-        "motion.background.splits",
-    )
-    check_background(fit_background("corpus-x", "dis", [("a", smooth(stream, LEAST))]), 100, "corpus x")
-    none = fit_background("corpus-images", "", [])
-    check_background(none, 0, "corpus images")
-    assert np.ptp(none.weights[None]) == 0
-    refused(
-        lambda: check_background(fit_background("corpus-x", "dis", [("a", np.zeros((50, 2, GRID, GRID)))]), 50, "corpus x"),
-        "with motion",
-        "0",
-    )
+def test_only_fields_that_move_count_and_still_images_weigh_all_frequencies_alike(stream):
+    assert fit_background("corpus-x", "dis", [("a", smooth(stream, LEAST))]).counts.sum() == LEAST
+    assert fit_background("corpus-x", "dis", [("a", np.zeros((50, 2, GRID, GRID)))]).counts.sum() == 0
+    assert np.ptp(fit_background("corpus-images", "", []).weights[None]) == 0
 
 
 def test_a_background_is_of_flows_like_ours(stream):

@@ -76,7 +76,9 @@ def test_a_region_is_described_as_a_frame_of_its_own(stream, tmp_path, encoder):
     stored = []
     for batch in (1, 7, 500):
         files = writers.RegionFiles(plan, tmp_path / "r.npy", tmp_path / "r.parquet", tmp_path / "weights", "sscd-160", batch)
-        writers.write_features(files, clips, "regions")
+        with files:
+            for clip_id, frames in clips.items():
+                files.append(clip_id, frames)
         stored.append((np.array(load_array(tmp_path / "r.npy")), load_table(tmp_path / "r.parquet")))
     vectors, rows = stored[0]
     assert all(np.array_equal(vectors, other) and rows.equals(table) for other, table in stored[1:])

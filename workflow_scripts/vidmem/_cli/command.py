@@ -270,19 +270,6 @@ def check_cache() -> None:
         raise VidmemError("a cache of Snakemake that can be written", "none", str(folder), "export XDG_CACHE_HOME=FOLDER")
 
 
-def snakemake_call(words: Sequence[str]) -> list[str]:
-    """Arguments of Snakemake for the words after `vidmem`.
-
-    Raises:
-        VidmemError: an unknown command, or a file that is missing or is none.
-    """
-    given = parse(words)
-    with Start(given) as start:
-        call = _call(given, start)
-        start.keep_settings()
-    return call
-
-
 def _call(given: Namespace, start: Start) -> list[str]:
     command, rest, folder = given.command, given.rest, workflow_folder()
     if command in WITHOUT_SNAKEMAKE:

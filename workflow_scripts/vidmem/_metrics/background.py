@@ -254,22 +254,3 @@ def check_origin(background: Background, estimator: str, where: str) -> None:
     """
     if estimator and background.computed_by != estimator:
         raise VidmemError(f"a background of flows by {estimator}", background.computed_by, where, "compute one of them again")
-
-
-def check_background(background: Background, pairs: int, where: str) -> None:
-    """Stop the run if a background says too little.
-
-    Args:
-        pairs: frame pairs of the set that was sampled. A set without any, such as one of still images, needs no background.
-        where: place named in the message.
-
-    Raises:
-        VidmemError: fewer than LEAST fields move.
-    """
-    found = int(background.counts.sum())
-    if pairs and found < LEAST:
-        hint = (
-            "add training videos with motion, sample more splits (motion.background.splits), take the background of another "
-            "audit, or add --config 'motion={metric: ofs_k}'"
-        )
-        raise VidmemError(f"at least {LEAST} flow fields with motion for the background", found, where, hint)

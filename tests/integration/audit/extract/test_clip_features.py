@@ -9,12 +9,10 @@ import pandas as pd
 import pytest
 
 from search_corpus import flows, save_corpus
-from vidmem._audit.extract.clip_features import load_chosen, load_features, load_queries, mean_magnitudes
+from vidmem._audit.extract.clip_features import load_chosen, load_features, load_queries
 from vidmem._base.clip_table import query_clips
 from vidmem._base.identity import shard_of
-from vidmem._base.shards import save_shards
 from vidmem._base.store import save_table
-from vidmem.errors import VidmemError
 
 
 def test_chosen_queries_are_mapped_and_keep_their_rows(stream, tmp_path):
@@ -47,27 +45,6 @@ def test_some_clips_are_opened_by_their_ids(stream, tmp_path, shards):
     for name in names:
         assert np.array_equal(some.of(name), whole.of(name))
     assert load_chosen(*files, set()).select(names)[0].shape == (0, 2, 8, 8)
-
-
-@pytest.mark.parametrize("shards", [1, 4])
-def test_mean_magnitudes_are_those_of_all_rows_at_once(stream, tmp_path, shards):
-    files = save_corpus(tmp_path, flows(stream), shards, "flows")
-    for path in files[2]:
-        save_table(path, (table := pd.read_parquet(path)).assign(magnitude=stream.random(len(table))))
-    save_shards(tmp_path / "shards.json", dict(zip(("clips", "flows", "pairs"), [list(map(str, part)) for part in files])))
-    rows = load_features(*files).rows
-    found = mean_magnitudes(tmp_path / "shards.json")
-    assert len(found) == rows["clip_id"].nunique() > 10
-    for name, mean in found.items():
-        assert mean == pytest.approx(rows.loc[rows["clip_id"] == name, "magnitude"].sum() / (rows["clip_id"] == name).sum())
-
-
-def test_magnitudes_of_two_estimators_are_refused(stream, tmp_path):
-    files = save_corpus(tmp_path, flows(stream), 3, "flows")
-    save_table(files[2][1], pd.read_parquet(files[2][1]).assign(computed_by="another"))
-    save_shards(tmp_path / "shards.json", dict(zip(("clips", "flows", "pairs"), [list(map(str, part)) for part in files])))
-    with pytest.raises(VidmemError, match="one preset"):
-        mean_magnitudes(tmp_path / "shards.json")
 
 
 @pytest.mark.parametrize("shards", [1, 4, 40])

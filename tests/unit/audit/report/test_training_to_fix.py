@@ -3,7 +3,7 @@
 import pandas as pd
 import pytest
 
-from vidmem._audit.decide.dismissed import dismissed_pairs, without_dismissed
+from vidmem._audit.decide.dismissed import dismissed_pairs, is_dismissed
 from vidmem._audit.report.clip_rows import COLUMNS
 from vidmem._audit.report.training_to_fix import clips_to_fix
 
@@ -38,10 +38,8 @@ def test_replayed_clips_are_listed_with_their_strongest_cause():
 def test_a_dismissed_match_is_no_replay_whatever_the_label_calls_it(tmp_path, names):
     (tmp_path / "labels.csv").write_text(f"first,second,label,kind\n{names},0,content\na,b,1,\n")
     pairs = dismissed_pairs(tmp_path / "labels.csv")
-    scores = pd.DataFrame(
-        {"clip_id": ["g", "g", "a"], "match": ["t", "u", "b"], "verdict": [True, True, True]}, index=[7, 8, 9]
-    )
+    matches = [("g", "t"), ("g", "u"), ("a", "b")]
     sets = ("generated-m", "corpus-c")
-    assert without_dismissed(scores, sets, "content", pairs)["verdict"].tolist() == [False, True, True]
-    assert without_dismissed(scores, sets, "motion", pairs)["verdict"].all()
+    assert [is_dismissed(match, sets, "content", pairs) for match in matches] == [True, False, False]
+    assert not any(is_dismissed(match, sets, "motion", pairs) for match in matches)
     assert dismissed_pairs(None) == frozenset()

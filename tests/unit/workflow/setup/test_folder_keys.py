@@ -6,6 +6,7 @@ import numpy as np
 import pytest
 import yaml
 
+from command_calls import write_audit
 from long_videos import write
 from refusals import refused
 from stated_facts import assert_states
@@ -13,7 +14,7 @@ from trainer_folders import POINTER, animated, fill, grid, pan, view
 from vidmem._config.completion import complete_config
 from vidmem._listing.corpus import list_source
 from vidmem._listing.samples.listing import list_made
-from vidmem._workflow.setup.folder_audit import audit_of, completed_config, write_audit
+from vidmem._workflow.setup.folder_audit import audit_of, completed_config
 from vidmem._workflow.setup.inventory import inventory
 from vidmem._workflow.setup.sides import add_keys, settle
 

@@ -7,9 +7,9 @@ import pytest
 import yaml
 from PIL import Image
 
+from command_calls import snakemake_call
 from refusals import refused
 from vidmem._base.machine.file_locks import hold_locks
-from vidmem._cli.command import snakemake_call
 
 AUDIT = "audit --training train --generated out"
 SPLIT = "split train --out data"

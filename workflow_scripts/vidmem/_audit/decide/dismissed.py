@@ -5,8 +5,6 @@ from __future__ import annotations
 from collections.abc import Collection
 from pathlib import Path
 
-import pandas as pd
-
 Dismissed = frozenset[tuple[str, frozenset[str]]]
 """Kind and names of both clips of each dismissed match; a name is a clip id or set/id."""
 
@@ -25,25 +23,14 @@ def dismissed_pairs(path: Path | str | None) -> Dismissed:
     return frozenset(dismissed)
 
 
-def without_dismissed(scores: pd.DataFrame, sets: tuple[str, str], kind: str, pairs: Dismissed) -> pd.DataFrame:
-    """The scores of samples, with a false verdict for each dismissed match. See dismissed_rows for the arguments."""
-    return scores.assign(verdict=scores["verdict"] & ~dismissed_rows(scores, sets, kind, pairs))
-
-
-def dismissed_rows(matches: pd.DataFrame, sets: tuple[str, str], kind: str, pairs: Dismissed) -> pd.Series:
-    """Which matches a person has dismissed, bool.
+def is_dismissed(pair: tuple[str, str], sets: tuple[str, str], kind: str, pairs: Dismissed) -> bool:
+    """Whether a person has dismissed a generated clip and its match.
 
     Args:
-        matches: table with the columns clip_id (of a generated clip) and match (a training clip).
-        sets: names of the set of the generated clips and of the corpus.
+        pair: ids of the generated clip and of the training clip.
+        sets: names of the set of the generated clip and of the corpus.
         kind: 'content' or 'motion'.
     """
-    looked = [is_dismissed(pair, sets, kind, pairs) for pair in zip(matches["clip_id"], matches["match"], strict=True)]
-    return pd.Series(looked, index=matches.index, dtype=bool)
-
-
-def is_dismissed(pair: tuple[str, str], sets: tuple[str, str], kind: str, pairs: Dismissed) -> bool:
-    """Whether a person has dismissed a generated clip and its match. Args: see dismissed_rows."""
     return any((kind, frozenset(names)) in pairs for names in _names(sets, *pair))
 
 

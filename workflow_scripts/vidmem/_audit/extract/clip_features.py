@@ -166,21 +166,6 @@ def listed_clips(path: Path | str, columns: Sequence[str] | None = None) -> pd.D
     return load_tables(load_shards(path)["clips"], columns)
 
 
-def mean_magnitudes(path: Path | str) -> pd.Series:
-    """Mean flow magnitude of every clip of a list of flows, by clip id. Each clip is one row.
-
-    Raises:
-        VidmemError: flows of different estimators.
-    """
-    means, estimators = [], set()
-    for rows in load_shards(path)["pairs"]:
-        table = load_table(rows, ["clip_id", "magnitude", "computed_by"])
-        estimators |= set(table["computed_by"])
-        means.append(table.groupby("clip_id")["magnitude"].mean())
-    same_provenance(estimators, str(path))
-    return pd.concat([mean for mean in means if len(mean)] or means[:1])
-
-
 def can_stay_mapped(arrays: ShardFiles) -> bool:
     """Whether the arrays of a set are within MAX_MAPPED_BYTES and MAX_MAPPED_SHARDS."""
     sizes = accumulate(Path(array).stat().st_size for array in arrays)

@@ -17,7 +17,6 @@ import pandas as pd
 
 from ..._base.clip_table import clip_table
 from ..._base.hashes import hash_file
-from ..._base.logs import progress
 from ..._base.machine.threads import in_order
 from ..._base.run_scratch import temporary_folder
 from ..._base.store import ArrayWriter, save_table
@@ -224,13 +223,6 @@ def features_of(
         flows = FlowFiles(fields, pooled, pairs, Path(flow_weights[0]) if flow_weights else None, flow)
         made = write_clips(clips, described, flows, table)
         return made, {"content": open_features(table, array, rows), "motion": open_features(table, fields, pairs)}
-
-
-def write_features(files: DescriptorFiles | FlowFiles, clips: Mapping[str, np.ndarray], label: str) -> None:
-    """Write the features of frames uint8 [T, H, W, 3] by clip id. `label` is that of the progress bar."""
-    with files:
-        for clip_id, frames in progress(clips.items(), label, unit="clip"):
-            files.append(clip_id, frames)
 
 
 def _table(tables: list[pd.DataFrame], types: dict[str, str]) -> pd.DataFrame:

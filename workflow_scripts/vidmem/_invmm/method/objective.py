@@ -6,12 +6,9 @@ schedule the error of the network's output is multiplied by 24,780. Rounding to 
 
 from __future__ import annotations
 
-import math
 from typing import TYPE_CHECKING
 
 import torch
-
-from ...errors import VidmemError
 
 if TYPE_CHECKING:
     from ..._models.noising import DiffusionPath, FlowPath
@@ -45,14 +42,3 @@ def prediction_error(
     """
     error = path.denoised(noisy.float(), output.float(), times) - clean.float()
     return error.square().flatten(1).mean(1)
-
-
-def nats_per_image(score: float, elements: int) -> float:
-    """Score per dimension as nats per image.
-
-    >>> nats_per_image(0.5, 3072)
-    1536.0
-    """
-    if elements < 1 or math.isnan(score):
-        raise VidmemError("elements >= 1 and a score", (elements, score), "nats_per_image")
-    return score * elements

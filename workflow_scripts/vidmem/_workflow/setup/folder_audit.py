@@ -30,11 +30,10 @@ from ..._listing.samples.listing import as_source
 from ..._run.door import NAME_OPTION, RESULTS, RunFolder
 from ...errors import VidmemError
 from .first_pass import first_pass_by_size, with_chosen_first_pass
-from .folder_options import OF_MODEL, READING, Parser, add_options
+from .folder_options import OF_MODEL, READING
 from .given_paths import is_dataset, is_folder, is_list, no_set_error
 from .given_sets import GivenSet
 from .kept_options import OF_AUDIT, kept_values, name_kept, of_model
-from .path_words import with_joined_paths
 from .training_steps import sample_names_key
 from .user_edits import Key, check_written, edits_of, save_configuration, set_values
 
@@ -61,27 +60,14 @@ _OWN_KEYS = ("run", "corpora", "models", "coverage", "labels", "training_sources
 _Keys = dict[str, Any]
 
 
-def write_audit(words: Sequence[str]) -> tuple[Path, list[str]]:
-    """Write the configuration of an audit of folders to results/<name>/audit.yaml.
+def write_configuration(given: argparse.Namespace, others: Sequence[str], folder: RunFolder) -> Path:
+    """Write the configuration of an audit of folders to results/<name>/audit.yaml, and return that file.
 
     Args:
-        words: --training with --generated (once for each model) or --model, and their options, among other options.
-
-    Returns:
-        The file, and the other options.
-
-    Raises:
-        VidmemError: no such folder, or the results of this name are of other folders.
+        given: --training with --generated or --model, and their options. An option that is left out keeps its stored value.
+        others: the options for Snakemake.
+        folder: the run of run_of.
     """
-    parser = Parser("vidmem audit", allow_abbrev=False, add_help=False)
-    add_options(parser)
-    given, others = parser.parse_known_args(with_joined_paths(words))
-    with run_of(given) as folder:
-        return write_configuration(given, others, folder), others
-
-
-def write_configuration(given: argparse.Namespace, others: Sequence[str], folder: RunFolder) -> Path:
-    """See write_audit. `folder` is that of run_of. An option that is left out keeps its stored value."""
     file, stored = stored_configuration(folder)
     loading = [key for key in ("dtype", "offload") if getattr(given, key) is not None]
     stated = [("models", name_of(label), key) for label in _loaded_labels(given) for key in loading]
@@ -102,7 +88,11 @@ def _loaded_labels(given: argparse.Namespace) -> list[str]:
 
 
 def run_of(given: argparse.Namespace) -> RunFolder:
-    """The run that some options stand for. Errors: see write_audit and RunFolder."""
+    """The run that some options stand for.
+
+    Raises:
+        VidmemError: a set is missing, two models have one name, or RunFolder refuses the folder.
+    """
     _check_given(given)
     generated = given.generated or []
     labels = _sample_labels(generated)
@@ -131,7 +121,7 @@ def stored_configuration(folder: RunFolder) -> tuple[Path, _Keys]:
 
 
 def configuration_of(given: argparse.Namespace, others: Sequence[str], file: Path, stored: _Keys) -> _Keys:
-    """The content of that file for the folders as they are now; see write_audit."""
+    """The content of that file for the folders as they are now; see write_configuration."""
     generated = given.generated or []
     labels = _sample_labels(generated)
     former = {source["name"]: source for source in stored.get("corpora", {}).get("training", {}).get("sources", ())}

@@ -22,5 +22,6 @@ def test_only_a_large_corpus_joins_its_rarest_reasons(monkeypatch):
 def test_no_window_spans_two_clips():
     clips = pd.DataFrame({"clip_id": [*"abc"], "set": "corpus-a", "split": ["member", "image", "member"]})
     pairs = pd.DataFrame({"clip_id": [*"aaaaabbccc"], "area": [0.0] * 5 + [1.0] * 5})
-    (row,) = corpus.motion_of_corpus(clips, pairs, 3, NaturalMotionFilter(static=0.1)).itertuples()
+    counts = corpus._count_windows(clips, pairs, 3, NaturalMotionFilter(static=0.1))
+    (row,) = corpus._window_shares(counts).itertuples()
     assert (row.split, row.windows, row.static, row.moving) == ("member", 4, 0.75, 0.25)

@@ -7,7 +7,7 @@ import numpy as np
 import pandas as pd
 import pytest
 
-from vidmem._audit.report.exhibits.best_matches import Pair, match_row, matched_frames
+from vidmem._audit.report.exhibits.best_matches import Pair, match_row, shown_frames
 from vidmem._audit.report.exhibits.matches import SIDE, motion_row, motion_window, shrink_frames
 from vidmem._invmm.exhibits.scores import choose_images, sample_rows
 from vidmem._invmm.method.noise_files import array_name, save_noise
@@ -45,7 +45,7 @@ def frames(stream):
 
 
 def test_a_generated_clip_is_shown_in_the_size_of_its_match(frames):
-    training, generated = matched_frames(PAIR, frames, "own")
+    training, generated, _, _ = shown_frames(PAIR, frames, "own")
     assert training.shape == (6, 16, 24, 3)
     assert np.array_equal(generated, fit_frames(frames.of("generated-net", "g"), (16, 24), "stretch"))
 

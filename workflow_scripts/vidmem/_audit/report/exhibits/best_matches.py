@@ -141,21 +141,16 @@ def pairs_to_send(run: Run, pairs: Sequence[Pair]) -> list[Pair]:
     return [replace(pair, prompt=private.get((pair.model, pair.generated), pair.prompt)) for pair in pairs]
 
 
-def matched_frames(pair: FigurePair, frames: Frames, corpus: str) -> tuple[np.ndarray, np.ndarray]:
-    """Frames of the two clips of a match. The generated clip is resized to the size of the training clip.
+def shown_frames(match: FigurePair, frames: Frames, corpus: str) -> tuple[np.ndarray, np.ndarray, int, int]:
+    """Frames of the two clips of a match. A whole video is shown in part, and the generated clip in the training clip's size.
 
     Args:
         frames: frames of both sets of clips.
         corpus: name of the corpus that has the training clip.
 
     Returns:
-        Training clip uint8 [T, H, W, 3] and generated clip uint8 [U, H, W, 3].
+        Training clip uint8 [T, H, W, 3], generated clip uint8 [U, H, W, 3], and the place of the matching frame in each.
     """
-    return shown_frames(pair, frames, corpus)[:2]
-
-
-def shown_frames(match: FigurePair, frames: Frames, corpus: str) -> tuple[np.ndarray, np.ndarray, int, int]:
-    """What matched_frames returns, and the place of the matching frame in each. A whole video is shown in part."""
     training, first = frames.around(f"corpus-{corpus}", match.training, match.training_frame)
     generated, second = frames.around(f"generated-{match.model}", match.generated, match.generated_frame)
     return training, fit_frames(generated, training.shape[1:3], "stretch"), first, second
@@ -165,7 +160,7 @@ def playing_frames(match: FigurePair, frames: Frames, corpus: str, length: int) 
     """The clips of a match in step, training left and generated right as it was seen; see side_by_side.
 
     Args:
-        frames, corpus: as for matched_frames.
+        frames, corpus: as for shown_frames.
         length: number of matching frames.
     """
     training, generated, first, second = shown_frames(match, frames, corpus)

@@ -110,17 +110,6 @@ def clips_by_status(clips: pd.DataFrame) -> pd.DataFrame:
     return grouped.reset_index().sort_values(STATUS_KEYS, ignore_index=True)
 
 
-def motion_of_corpus(clips: pd.DataFrame, pairs: pd.DataFrame, k: int, rule: NaturalMotionFilter) -> pd.DataFrame:
-    """Shares of the k-windows of every split that are natural or not, by the first reason that applies.
-
-    Args:
-        clips: clip table of one corpus.
-        pairs: flow table of that corpus.
-        k: number of frame pairs of a window.
-    """
-    return _window_shares(_count_windows(clips, pairs.sort_values("clip_id", kind="stable"), k, rule))
-
-
 def _count_windows(
     clips: pd.DataFrame, pairs: pd.DataFrame, k: int, rule: NaturalMotionFilter
 ) -> Counter[tuple[str, str, str]]:
