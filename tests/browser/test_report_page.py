@@ -4,7 +4,6 @@ import io
 import re
 from dataclasses import replace
 from functools import cache
-from importlib import import_module
 
 import numpy as np
 import pandas as pd
@@ -15,7 +14,6 @@ from vidmem._audit.report.exhibits.playable_clips import write_mp4
 from vidmem._audit.report.pages.page_rows import PagePair, SampleRow, clips_of_models, rows_of_items
 from vidmem._audit.report.pages.rendering import data_address, render_page
 from vidmem._audit.report.summary import chance_of
-from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._records.match import Match
 
 HOSTILE = "</script><img src=x onerror=\"document.title='owned'\"><script>document.title='owned'</script>"
@@ -327,22 +325,3 @@ def test_a_print_has_all_rows_up_to_a_number_and_says_what_it_lacks(opened, tmp_
     long.emulate_media(media="print")
     assert long.locator("#table tbody tr").count() == 1000
     assert long.inner_text("#unprinted") == "3 further rows are not printed."
-
-
-def test_a_program_for_a_release_makes_a_page_from_rows_with_the_released_names(opened, tmp_path):
-    released = import_module("vidmem.exhibits.report_page")
-    samples = clip_table([clip_row({"kind": "files", "file": "out/1.mp4"}, clip_id="g1")])
-    scores = pd.DataFrame([{"clip_id": "g1", "metric": "gsscd", "value": 0.9, "match": "t1", "verdict": True, "view": "",
-                            "query_frame": 2, "reference_frame": 1}])  # fmt: skip
-    rows = released.sample_rows(["m"], [samples], [scores], {"content": "gsscd", "motion": "ofs_k"})
-    assert rows[0]["content"] == {"score": 0.9, "match": "t1", "verdict": True, "view": "", "frames": [1, 2]}
-    items = released.clip_records(pd.DataFrame([clip(1)]))
-    assert items[0]["source"] == "film"
-    to_fix = [{"clip_id": "t1", "file": "", "action": "drop it", "reason": "so", "generated": "g1", "score": 0.9}]
-    parts = {"rows": rows, "training": items, "to_fix": to_fix, "counts": released.clips_of_models(rows, VERDICT)}
-    (tmp_path / "report.html").write_text(released.render_page(parts_of_page(0, data_address) | parts), encoding="utf-8")
-    page = opened(tmp_path / "report.html")
-    unfold(page)
-    assert page.locator("#stage figure:not([hidden]) strong").all_inner_texts() == ["films/1.mp4", "out/1.mp4"]
-    assert page.locator("#table .hit").all_inner_texts() == ["0.900"]
-    assert "g1, 0.90" in page.inner_text("#fix")

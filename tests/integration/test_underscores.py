@@ -1,6 +1,6 @@
 """A leading underscore marks what no other module uses. Parameters and fields have none.
 
-A package is marked private once, by its own name. Only the code for compatibility is exempt, because releases had such names.
+A package is marked private once, by its own name.
 """
 
 import ast
@@ -38,7 +38,7 @@ OF_THE_STANDARD_LIBRARY = {
     "_registry",
     "_registered_with_atexit",
 }
-OWN_KEYS = {"_further", "_judged"}
+OWN_KEYS = {"_judged"}
 LOOKUPS = {"getattr", "hasattr", "setattr", "delattr", "attrgetter", "methodcaller", "import_module", "get", "pop"}
 
 
@@ -76,7 +76,7 @@ def used_names(nodes: list[ast.AST]) -> set[str]:
 
 
 def modules_in(folder: Path) -> list[Path]:
-    return [path for path in folder.rglob("*.py") if "_compat" not in path.parts]
+    return list(folder.rglob("*.py"))
 
 
 def wrong_underscores(paths: list[Path]) -> set[tuple[Path, str]]:

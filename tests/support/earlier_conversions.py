@@ -20,7 +20,6 @@ SETTINGS = {
             "unet": ["vidmem.models.videocrafter", "VideoCrafterUNet"],
         }
     },
-    "ldm": {},
 }
 
 

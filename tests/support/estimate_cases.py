@@ -1,24 +1,16 @@
-"""Rates, spans and counted work for tests of the estimate."""
+"""Rates, spans and configurations for tests of the estimate."""
 
 import math
 
-from vidmem._compat.forwarding.old_estimate import feature_work, search_work
 from vidmem._config.completion import complete_config
 from vidmem._workflow.estimate.rates import Rate
 from vidmem._workflow.estimate.spans import Span
-from vidmem._workflow.estimate.workload import count_workload
 
 UNKNOWN = Span(0, math.inf)
 
 
 def changed(config, schema, **keys):
     return complete_config(config | keys, schema)
-
-
-def counted_work(config):
-    """All work that is no network evaluation."""
-    work = count_workload(config)
-    return feature_work(config, work) + search_work(config, work)
 
 
 RATES = [

@@ -80,12 +80,10 @@ def test_the_tests_that_the_stages_name_exist(root):
         assert not test or f"def {test}(" in (root / path).read_text(), named
 
 
-def test_only_the_scripts_of_a_release_are_not_type_checked(root):
-    """A script that is new since b8fa1d5 has no rule in the museum's list."""
+def test_a_new_script_is_type_checked_and_only_existing_ones_are_exempt(root):
     mypy = tomllib.loads((root / "pyproject.toml").read_text())["tool"]["mypy"]
-    released = {*yaml.safe_load((root / "tests/golden/released.yaml").read_text())["rules"].split(), "make_exhibits"}
-    names = [*(path.stem for path in (root / "workflow_scripts").glob("*.py")), "new_script", "find_more", "vidmem/base/gate"]
-    left_out = {name for name in names if re.search(mypy["exclude"], f"workflow_scripts/{name}.py")}
     assert "workflow_scripts" in mypy["files"]
-    assert len(left_out) > 40
-    assert left_out <= released
+    for name in ("new_script", "find_more", "vidmem/base/gate"):
+        assert not re.search(mypy["exclude"], f"workflow_scripts/{name}.py")
+    exempt = re.findall(r"\w+", mypy["exclude"].split("(")[-1].split(")")[0])
+    assert {*exempt} <= {path.stem for path in (root / "workflow_scripts").glob("*.py")}

@@ -101,7 +101,7 @@ def test_a_wide_model_continues_the_wide_frames_of_a_square_corpus(run, weights,
     samples = pd.read_parquet(tmp_path / "results/own/data/generated-wide/0.clips.parquet").set_index("clip_id")
     found = dict(zip(scores["clip_id"].map(samples["caption"]), scores["value"]))
     assert found["still"] < 0.2 < 0.8 < min(found["known 0"], found["known 3"]), found
-    assert all(json.loads(one)["source_frame"] for one in samples["provenance"])
+    assert all(json.loads(one)["first_frame"] for one in samples["provenance"])
 
 
 @pytest.mark.slow

@@ -9,7 +9,6 @@ import pytest
 import yaml
 from safetensors.torch import load_file, save_file
 
-from earlier_conversions import make_earlier
 from official_layouts import TINY_LAVIE, TINY_RAMVID, lavie_names, ramvid_names, random_weights, save_official
 from own_checkpoints import LAVIE_NETWORK, RAMVID_NETWORK, SIZES, save_base
 from vidmem._workflow.estimate.dry_run import parse_job_stats
@@ -92,25 +91,15 @@ def test_another_base_is_converted_hashed_and_generated_from_again(converted, ru
 
 
 def test_a_checkpoint_that_is_gone_is_not_asked_for(converted, run):
-    """Of an earlier release: LaVie is corrected without it and generates again; RaMViD made the same clips in so many steps."""
     folder, arguments, _, _ = converted
-    lavie, ramvid = (json.loads((folder / f"results/smoke/models/{layout}.json").read_text())["path"] for layout in KINDS)
-    present = (folder / lavie / "conversion.json").read_bytes()
+    lavie = json.loads((folder / "results/smoke/models/lavie.json").read_text())["path"]
     for layout in KINDS:
         (folder / f"{layout}.pt").rename(folder / f"{layout}.away")
     assert "Nothing to be done" in run(folder, *arguments).text
     clips = folder / "results/smoke/data/generated-ramvid/0.frames.npy"
     before = clips.read_bytes()
-    make_earlier(folder / ramvid)
     assert "convert_model" not in parse_job_stats(run(folder, *arguments, "--forcerun", str(clips.relative_to(folder))).text)
     assert clips.read_bytes() == before
-    make_earlier(folder / lavie)
-    assert "replaces the samples of lavie" in run(folder, *arguments, check=False).text
-    ended = run(folder, *arguments, *AGAIN)
-    assert f"{lavie} was converted by an earlier version" in ended.text
-    jobs = parse_job_stats(ended.text)
-    assert [jobs[rule] for rule in ("convert_model", "fetch_model", "generate_clips")] == [1, 1, 1]
-    assert (folder / lavie / "conversion.json").read_bytes() == present
     assert "Nothing to be done" in run(folder, *arguments).text
     assert f"gone, and converted: {lavie}" in run(folder, *arguments[:4], "--", "preflight", check=False).text
     shutil.rmtree(folder / lavie)

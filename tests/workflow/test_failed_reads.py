@@ -1,7 +1,6 @@
 """Files that fail: our own errors stop a run, and what failed is read again with another reader, without generating again."""
 
 import json
-import os
 import re
 import shutil
 
@@ -10,10 +9,7 @@ import pandas as pd
 import pytest
 import yaml
 
-from museum.make import MUSEUM, unpack
 from small_data import write_clip
-from vidmem._base import store
-from vidmem._base.checksums import recipe_of
 
 CALL = ("--configfile", "own.yaml", "--cores", "1")
 DATA = "results/own/data"
@@ -143,23 +139,6 @@ def test_another_decoder_reads_samples_again(project, run):
     (folder / "workflow_scripts/av-99.dist-info").mkdir()
     (folder / "workflow_scripts/av-99.dist-info/METADATA").write_text("Name: av\nVersion: 99\n")
     assert planned(run, folder, *CALL, "--", TARGETS[1]) == ["read_generated"]
-
-
-def test_what_a_release_stored_as_undecodable_is_read_again(project, run):
-    """The row is what b8fa1d5 wrote of an H.264 file with PyAV 18.1.1."""
-    folder = project()
-    unpack(MUSEUM / "audits/b8fa1d5.tar.xz", folder)
-    data = folder / "results/museum/data"
-    for path in (data / "generated-elsewhere/0.clips.parquet", *data.glob("corpus-small/*.clips.parquet")):
-        clips, before = store.load_table(path), path.stat()
-        clips.loc[0, ["status", "reason"]] = "undecodable", "AttributeError: 'Type' object has no attribute 'type'"
-        store.write_as(recipe_of(path))
-        store.save_table(path, clips)
-        store.write_as("")
-        os.utime(path, ns=(before.st_mtime_ns,) * 2)
-    rules = planned(run, folder, "--configfile", "museum.yaml", "--cores", "1")
-    assert (rules.count("read_corpus"), rules.count("read_generated")) == (2, 1)
-    assert not {"list_prompts", "generate_clips", "probe_guidance", "mitigate_clips"} & {*rules}
 
 
 def test_a_run_that_fails_for_lack_of_clips_names_the_unreadable_files(project, run):

@@ -28,20 +28,3 @@ def test_a_figure_that_fails_ends_the_run_with_an_error_until_it_is_drawn(finish
     assert run(finished, "--cores", "2", *SMOKE, "--", target).returncode == 0
     assert is_drawn(finished / "results/smoke/figures/fig3_image_panel.png")
     assert exhibits(finished, "smoke") == before
-
-
-def test_settings_of_former_rules_hold_for_the_rules_that_make_their_files(smoke, run):
-    settings = ("--set-resources", "tabulate_memorization:mem_mb=7000", "plot_scores:mem_mb=5000", "plot_scores:runtime=33",
-                "--set-threads", "plot_galleries=3")  # fmt: skip
-    forced = (
-        "--forcerun",
-        "plot_galleries",
-        "plot_scores",
-        "--",
-        "results/smoke/tables/clips.csv",
-        "results/smoke/figures/fig5_gallery_model.png",
-    )
-    text = run(smoke[0], "-n", "--quiet", "host", "--cores", "4", *SMOKE, *settings, *forced).text
-    jobs = {part.split(":", 1)[0]: part for part in text.split("\nrule ")[1:]}
-    assert {"mem_mb=7000", "runtime=33"} <= set(jobs["show_memorization"].replace(",", " ").split())
-    assert "threads: 3" in jobs["show_matches"]

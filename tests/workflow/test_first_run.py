@@ -10,6 +10,7 @@ import pytest
 import skimage.data
 from PIL import Image
 
+from command_calls import snakemake_call
 from file_server import serving, write_wheel
 from vidmem._base.hashes import hash_file
 from vidmem._cli import command
@@ -53,7 +54,7 @@ def vidmem(folder, hosts, run, tmp_path, monkeypatch):
 
     def call(*words, **how):
         with contextlib.chdir(folder):
-            arguments = command.snakemake_call([*words, *QUICK])[2:]  # without --snakefile, which lies in the folder
+            arguments = snakemake_call([*words, *QUICK])[2:]  # without --snakefile, which lies in the folder
         return run(folder, *arguments, PIP_INDEX_URL=f"{hosts.url}/simple", **user, **how)
 
     return call

@@ -7,7 +7,7 @@ import pandas as pd
 import pytest
 import yaml
 
-from small_data import CAPTIONS, laion, webvid, write_clip, write_rows
+from small_data import CAPTIONS, laion, write_clip, write_rows
 from vidmem._workflow.estimate.dry_run import parse_job_stats
 from workflow_helpers import ROOT, config_in
 
@@ -74,26 +74,3 @@ def test_a_part_gives_the_tables_and_grows_without_decoding_a_video_again(projec
     jobs = parse_job_stats(start("--quiet", "host", "--dry-run"))
     assert "read_videos" not in jobs
     assert (jobs["generate_clips"], jobs["flow_videos"]) == (1, 3)  # the new samples, their paired videos, and the controls
-
-
-@pytest.mark.slow
-def test_the_samples_of_a_release_outlast_the_new_rank_of_the_shipped_file(project, run):
-    folder = project()
-    root = folder / "results/paper-video-part"
-    webvid(folder / "data")
-    config = config_in(ROOT, "tests/config/paper-video-part.yaml")
-    for source in config["corpora"]["webvid"]["sources"]:
-        source["fraction"] = 1
-
-    def start(rank, *words):
-        config["models"]["modelscope"]["prompts"]["rank"] = rank
-        (folder / "part.yaml").write_text(yaml.safe_dump(config))
-        samples = "results/paper-video-part/data/generated-modelscope/0.clips.parquet"
-        return run(folder, "--configfile", "part.yaml", "--cores", "1", "--quiet", "host", *words, "--", samples).text
-
-    start("curated")
-    assert "generate_clips" in parse_job_stats(start("duplicates", "--dry-run"))
-    (root / "data/protocol.json").unlink()  # no release wrote it
-    printed = start("duplicates")
-    assert "Nothing to be done" in printed
-    assert "keeps its prompts (rank: curated)" in printed

@@ -264,13 +264,6 @@ def test_an_image_that_a_trainer_squashed_is_verified_and_named_by_its_own_file(
     }  # fmt: skip
 
 
-def test_the_verdict_and_the_statement_name_wrong_samples(monkeypatch):
-    monkeypatch.setattr("vidmem._audit.report.verdict._why_wrong", lambda run, name: "its first frame was stretched")
-    result = vidmem.scan([view(0), view(1)], [view(2)], descriptors=FAST, progress=False)
-    for text in (result.verdict["models"]["generated"]["wrong_samples"], (result.path / "statement.md").read_text()):
-        assert "must be generated again: its first frame was stretched" in text
-
-
 VIDEO = seconds("one", 0, 0.5)
 
 

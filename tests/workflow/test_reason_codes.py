@@ -1,22 +1,15 @@
-"""No decision reads the text of a reason, and tables that were stored without codes get those that they would have today."""
+"""No decision reads the text of a reason."""
 
 import json
 import os
 import subprocess
 import sys
-import tarfile
 
-import pandas as pd
 import pytest
 
 import many_reasons
 from many_reasons import MARK, outcomes, write_folders
-from museum.make import MUSEUM, releases_in
-from vidmem._base.reasons import Code, is_mainly, reasons_in
-from vidmem._base.store import load_table, load_tables
-from vidmem._compat.reason_codes import with_clip_codes, with_item_codes, with_pair_codes
-from vidmem._tools.duplicates.answer import answer_of
-from vidmem._tools.duplicates.files import load_duplicates
+from vidmem._base.reasons import Code
 
 SEARCHES = ("duplicates", "split", "repeated split")
 
@@ -88,55 +81,3 @@ def test_another_wording_changes_no_count_no_answer_and_no_list(runs, part):
 def test_the_api_shows_no_codes_in_its_tables(runs):
     for search in SEARCHES:
         assert "reason_code" not in json.dumps(runs[0][search])
-
-
-def test_derived_codes_and_details_are_those_of_today(runs):
-    clips = pd.DataFrame(runs[0]["clips"])
-    derived = with_clip_codes(clips[["reason"]])
-    assert derived.to_dict("list") == clips[list(derived)].to_dict("list")
-
-
-def test_derived_codes_of_duplicates_are_those_that_decide_today(runs):
-    search = runs[0]["duplicates"]
-    items = with_item_codes(pd.DataFrame(search["items"]))
-    pairs = with_pair_codes(pd.DataFrame(search["pairs"]))
-    assert items.loc[is_mainly(items, Code.LEAK), "file"].tolist() == ["rocket.png"]
-    assert is_mainly(items, Code.NOT_COMPARED).sum() == len(search["answer"]["not_compared"])
-    assert {file: code for file, code in zip(pairs["file"], pairs["reason_code"]) if code} == {
-        "cup-again.png": Code.BOTH_STAY,
-        "faint.npy#0": Code.BOTH_STAY,  # a crop of cat.png with more bits
-        "cat-small.jpg": Code.CONFIRMED,
-        "pilot-twin.png": Code.OVERRULED,
-    }
-
-
-def unpack_tables(kind, release, folder):
-    """Unpack only the tables and the answers of an exhibit."""
-    with tarfile.open(MUSEUM / kind / f"{release}.tar.xz") as archive:
-        tables = (member for member in archive if member.name.endswith((".clips.parquet", ".csv", "duplicates.json")))
-        archive.extractall(folder, tables, filter="data")  # from a list, it would decompress the archive twice
-
-
-@pytest.mark.parametrize(("kind", "code"), [("audits", Code.OTHER), ("pairs", Code.NO_FILE), ("parts", Code.NO_FILE)])
-def test_clip_tables_of_releases_get_codes_when_they_are_loaded(kind, code, tmp_path):
-    for release in {*releases_in(kind)} - {"c2e243a0"}:  # which stored the codes
-        unpack_tables(kind, release, tmp_path / release)
-    paths = sorted(tmp_path.rglob("*.clips.parquet"))
-    assert {*load_tables(paths)["reason_code"]} == {"", code}
-    for path in paths:
-        stored, clips = pd.read_parquet(path), load_table(path)
-        assert "reason_code" not in stored
-        pd.testing.assert_frame_equal(clips[list(stored)], stored)
-        assert reasons_in(clips) == stored["reason"].tolist()  # it refuses an unknown code
-        assert ((clips["reason_code"] == "") == (clips["reason"] == "")).all()
-        pd.testing.assert_frame_equal(load_table(path, ["reason_code", "status"]), clips[["reason_code", "status"]])
-
-
-@pytest.mark.parametrize("release", releases_in("duplicates")[1:])
-def test_tables_of_duplicates_of_releases_give_the_answers_of_their_time(release, tmp_path):
-    unpack_tables("duplicates", release, tmp_path)
-    (path,) = tmp_path.rglob("duplicates.json")
-    stored = json.loads(path.read_text())
-    answer = answer_of(load_duplicates(path.parent), stored["search"])
-    for key in ("groups", "not_compared", "n_duplicates", "n_leaks"):
-        assert answer[key] == stored[key]

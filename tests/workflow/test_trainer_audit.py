@@ -1,23 +1,16 @@
-"""A trainer's whole project as training data, from the command to the verdict; and shards that a release misread."""
+"""A trainer's whole project as training data, from the command to the verdict."""
 
 import contextlib
-import io
 import json
-import os
-import re
 import shutil
 
-import cv2
 import numpy as np
 import pandas as pd
-import pyarrow.parquet as pq
 import pytest
-import yaml
 
 from command_calls import snakemake_call
 from trainer_folders import animated, fill, grid, pan, photograph, view
 from vidmem._audit.report.phrases import lost_seconds
-from vidmem._base.checksums import sign_table
 from vidmem._tools.gate.comparison import compare_verdicts
 from vidmem._tools.gate.limits import check_complete
 from vidmem.errors import VidmemError
@@ -163,55 +156,6 @@ def test_the_gate_names_what_a_release_read_otherwise(audited, mark, unaware, aw
     old["provenance"]["vidmem"] = aware
     with pytest.raises(VidmemError, match="one corpus"):
         list(compare_verdicts(now, old, section, 0.95))
-
-
-READER = "workflow_scripts/vidmem/_video/decode.py"
-AS_RELEASED = """
-def is_picture(file, by_name):
-    return True
-
-
-def read_image(path, look=None):
-    image = Image.open(path)
-    told = ["first of 4 frames: read as a still"] * (getattr(image, "n_frames", 1) > 1)
-    told += ["transparent parts: read with the colours that are stored there"] * (image.mode == "RGBA")
-    levels = np.dstack([np.asarray(image) >> 8] * 3) if image.mode == "I;16" else np.asarray(image.convert("RGB"))
-    return Footage(levels.astype(np.uint8)[None], 0.0, "; ".join(told))
-"""
-
-
-def test_only_misread_shards_are_read_again(project, run):
-    folder, white = project(), np.full((64, 64, 4), 255, np.uint8)
-    white[:9, :, 3] = 0
-    files = {
-        "animated": animated(pan(0, 4), "png"), "cut-out": np.dstack([view(0), white[..., 3]]), "on-white": white,
-        "deep": cv2.imencode(".png", view(0)[..., 0].astype(np.uint16) * 16)[1].tobytes(), "dark": view(0) // 16,
-    }  # fmt: skip
-    fill(folder, {f"{name}/a.png": content for name, content in files.items()} | {"made/a.png": view(1)})
-    corpora = {name: {"frames": 4, "sources": [{"name": "a", "kind": "folder", "path": name}]} for name in files}
-    models = {"made": {"kind": "files", "corpus": "dark", "path": "made"}}
-    (folder / "own.yaml").write_text(yaml.safe_dump({"run": "own", "shards": 1, "corpora": corpora, "models": models}))
-    call = (
-        "--configfile",
-        "own.yaml",
-        "--cores",
-        "2",
-        "--",
-        *(f"results/own/data/corpus-{name}/0.clips.parquet" for name in files),
-    )
-    sound = (folder / READER).read_text()
-    (folder / READER).write_text(sound + AS_RELEASED)
-    run(folder, *call)
-    (folder / READER).write_text(sound)
-    for table in folder.glob("results/own/data/*/0.clips.parquet"):  # a release stored no codes
-        stored = table.stat()
-        clips, content = pq.read_table(table), io.BytesIO()
-        clips = clips.replace_schema_metadata(clips.schema.metadata | {b"vidmem_crc32": "0" * 8})
-        pq.write_table(clips.drop_columns(["reason_code", "reason_detail"]), content)
-        table.write_bytes(sign_table(content.getvalue()))
-        os.utime(table, ns=(stored.st_atime_ns, stored.st_mtime_ns))
-    planned = re.findall(r"wildcards: .*corpus=([\w-]+)", run(folder, "-n", "--quiet", "host", *call).text)
-    assert sorted(planned) == ["animated", "cut-out", "deep"]
 
 
 def test_the_gate_lets_a_document_be_excluded_that_a_release_ignored(audited):

@@ -10,7 +10,6 @@ import sys
 
 import pytest
 
-from museum.make import MUSEUM, unpack
 from vidmem._base.machine.file_locks import hold_locks
 from workflow_helpers import SMOKE, changed, exhibits
 
@@ -49,15 +48,14 @@ def test_an_audit_that_was_made_with_patches_stays_and_answers(finished, run):
     assert dates_of_data(finished) == before
 
 
-def test_a_run_stops_before_it_repeats_the_audit_of_a_release(project, run):
-    folder = project()
-    unpack(MUSEUM / "audits/c2f3d33.tar.xz", folder)
-    before = dates_of_data(folder)
-    ended = run(folder, "--cores", "2", "--configfile", "museum.yaml", check=False, **OFF)
+def test_a_run_stops_before_it_repeats_samples_whose_prompts_only_have_a_new_date(finished, run):
+    (finished / "results/smoke/prompts/tiny-text.parquet").touch()
+    before = dates_of_data(finished)
+    ended = run(finished, *CALL, check=False, **OFF)
     assert ended.returncode == 1
     for words in (REPEATS, "generate_clips (", "unset VIDMEM_PATCHES", "VIDMEM_REPEAT=yes"):
         assert words in ended.text
-    assert dates_of_data(folder) == before
+    assert dates_of_data(finished) == before
 
 
 @pytest.mark.slow

@@ -23,5 +23,4 @@ def test_standardized_training_data_meets_samples_with_an_outlier(weights, user_
         {"side": "training", "n": 4, "black": [-2, -4, -2], "white": [2, 4, 2]},
         {"side": "generated", "n": 2, "black": -1, "white": 1},
     ]
-    assert "value_range" in model["read_as"]["generated"]
     assert "2 samples as values from -1 to 1" in " ".join(repr(result).split())

@@ -4,7 +4,6 @@ import numpy as np
 import pytest
 
 from vidmem._audit.extract.indexing import indexed_rows
-from vidmem._compat.older_audits import with_other_reading
 from vidmem._datasets.reading import wanted_of
 from vidmem._listing.corpus import listed_items
 from vidmem._workflow.setup.folder_audit import audit_of, completed_config
@@ -66,13 +65,3 @@ def test_each_slice_is_embedded_once(tmp_path, form):
 def test_only_stacks_against_images_get_the_key(tmp_path, training, generated, keys, expected):
     corpus, model = settled(tmp_path, training, generated, **keys)
     assert [side.get("every_frame") for side in (*corpus["sources"], model)] == expected
-
-
-def test_the_gate_names_the_difference_to_a_release():
-    def verdict(version, *marks):
-        model = {"read_as": {"training": marks}, "prompts": None}
-        return {"models": {"mine": model}, "provenance": {"corpus_sha256": version, "vidmem": version}}
-
-    before, note = with_other_reading(verdict("0.6.0", "every_frame", "frames"), verdict("0.5.0", "frames"))
-    assert before["of_any_corpus"]
-    assert "(every frame)" in note

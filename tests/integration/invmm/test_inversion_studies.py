@@ -16,7 +16,7 @@ from vidmem._invmm.method.adapters import InvertibleModel
 from vidmem._invmm.method.chance import COLUMNS, chance_rows, inverted_row
 from vidmem._invmm.method.engine import Target
 from vidmem._invmm.method.membership import REACH, guidance_magnitude, membership_scores
-from vidmem._invmm.method.outcome import factor_table, image_means, join_presets, membership_table, split_presets
+from vidmem._invmm.method.outcome import MEASURED, factor_table, image_means, membership_table, split_presets
 from vidmem._invmm.method.plans import HOPS, LEVELS, NOISES
 from vidmem._models.noising import path_of
 
@@ -168,7 +168,16 @@ def test_scores_of_two_presets_share_no_column():
         own = apart["score_sscd-288"][apart["descriptor"] == "sscd-large-32"]
         assert len(own)
         assert own.isna().all()
-        pd.testing.assert_frame_equal(join_presets(apart), table)
+        for name in {*MEASURED} & {*table}:
+            joined = apart[f"{name}_sscd-288"].fillna(apart[f"{name}_sscd-large-32"])
+            pd.testing.assert_series_equal(joined, table[name], check_names=False)
+        others = [name for name in table if name not in MEASURED]
+        pd.testing.assert_frame_equal(apart[others], table[others])
+
+
+def test_scores_of_one_preset_also_have_their_plain_name():
+    apart = split_presets(pd.DataFrame([inverted("a", 64, 0.1, "i0")]))
+    assert apart["score"].tolist() == apart["score_sscd-288"].tolist() == [0.1]
 
 
 def test_a_member_need_not_be_memorised():

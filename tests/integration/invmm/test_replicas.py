@@ -14,7 +14,7 @@ from vidmem._invmm.method.acceptance import AcceptanceRule
 from vidmem._invmm.method.adapters import InvertibleModel
 from vidmem._invmm.method.engine import Inverter, Target
 from vidmem._invmm.method.ordinary import ordinary_counts
-from vidmem._invmm.method.plans import PRESETS, with_papers_test
+from vidmem._invmm.method.plans import PRESETS
 from vidmem._invmm.method.replicas import Likeness, ReplicaJudge
 
 DIGITS = {name: frames_of(digit(name)) for name in STROKES}
@@ -39,7 +39,7 @@ def test_an_unseen_digit_passes_only_the_papers_test_and_does_not_verify(three, 
 
 
 def test_only_our_presets_have_our_test():
-    papers = {name for name, plan in PRESETS.items() if plan == with_papers_test(plan)}
+    papers = {name for name, plan in PRESETS.items() if not plan.acceptance.verify and not plan.keep_clipping}
     assert papers == {"ddpm", "ldm", "sd1", "sd2", "sd3"}
     assert all(plan.acceptance.verify and plan.keep_clipping for name, plan in PRESETS.items() if name not in papers)
 
@@ -85,18 +85,12 @@ def test_no_digit_is_a_copy_of_another_and_a_duplicate_hides_no_copy():
     assert found == {(name, name) for name in DIGITS}
 
 
-def test_a_checkpoint_under_the_papers_test_goes_on_under_it(three, tmp_path):
+def test_a_checkpoint_under_the_papers_test_is_not_resumed_under_ours(three, tmp_path):
     model, targets, file = InvertibleModel(three), [Target(name, DIGITS[name]) for name in "35"], tmp_path / "checkpoint"
-    assert [one.status for one in Inverter(model, STRICT, describe, 0).run(targets)] == ["replicated", "not_replicated"]
-
-    def stop(*counts):
-        raise KeyboardInterrupt
-
-    with pytest.raises(KeyboardInterrupt):
-        Inverter(model, with_papers_test(STRICT), describe, 0, slots=1).run(targets, file, every=1, report=stop)
-    for _ in range(2):  # it is stored again as it was
-        resumed = Inverter(model, STRICT, describe, 0, slots=1).run(targets, file, keep=True)
-        assert [(one.status, one.test) for one in resumed] == [("replicated", "similarity")] * 2
+    papers = replace(STRICT, acceptance=replace(STRICT.acceptance, verify=False), keep_clipping=False)
+    by_similarity = Inverter(model, papers, describe, 0).run(targets, file, keep=True)
+    assert [(one.status, one.test) for one in by_similarity] == [("replicated", "similarity")] * 2
+    assert [one.status for one in Inverter(model, STRICT, describe, 0).run(targets, file)] == ["replicated", "not_replicated"]
 
 
 def test_ordinary_samples_count_if_they_pass_the_test(three):

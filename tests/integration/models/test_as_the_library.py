@@ -15,7 +15,6 @@ import checkpoints
 from refusals import refused
 from sampling import samples_of
 from vidmem._base.seeding import torch_stream
-from vidmem._compat.wrong_models import fault_of
 from vidmem._models.generation.adapter import PipelineAdapter, Request
 from vidmem._models.generation_spec import GenerationSpec
 from vidmem._models.loading import load_pipeline
@@ -237,10 +236,3 @@ def test_the_checkpoint_without_a_number_is_the_last(home, tmp_path, stem):
 ])  # fmt: skip
 def test_no_other_checkpoint_is_taken_for_the_last(stems, last):
     assert last_checkpoint([*map(Path, stems)]) == (last and Path(last))
-
-
-def test_the_keys_say_which_models_a_release_got_wrong():
-    model = {"pipeline": SD, "dtype": "bfloat16", "adapters": [{"scale": 1}], "components": {}}
-    assert fault_of(model) == fault_of(model | {"dtype": "float32", "adapters": [{"scale": 0.2}]}) == ""
-    assert "scale" in fault_of(model | {"adapters": [{"scale": 0.2}]})
-    assert "autoencoder" in fault_of(model | {"pipeline": WAN, "adapters": []})

@@ -292,20 +292,6 @@ def test_a_clip_upside_down_starts_from_its_own_first_frame(name):
     assert (abs(evidence[0]) > 1e-4, of_turned) == (True, pytest.approx(-evidence, abs=1e-6))
 
 
-def test_the_released_class_still_takes_whole_calls(monkeypatch):
-    from vidmem.detection import called_model as released
-
-    monkeypatch.setattr(released, "SPREADS", (0, 1e9))
-    today = model_for(built("WanPipeline"), "WanPipeline", guidance=1.0)
-    model, clips = released.CalledModel(today.adapter), clips_for(today, 2)
-    call = model.embed(["a", "b"])
-    torch.testing.assert_close(model.predict(call.latents, call.time, call), call.prediction)
-    torch.testing.assert_close(model.scaled(today._codes(clips[0]))[0], today.encode(clips[0]))
-    np.testing.assert_allclose(
-        upright_evidence(model, clips, ["a", "b"]), upright_evidence(today, clips, ["a", "b"]), atol=1e-5
-    )
-
-
 @pytest.mark.parametrize("name", ["WanModularPipeline", "QwenImageModularPipeline", "StableDiffusionXLModularPipeline"])
 def test_a_modular_pipeline_is_called_as_the_classic_one(name, saved):
     found = []

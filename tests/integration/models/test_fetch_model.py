@@ -146,7 +146,7 @@ def test_only_the_weights_that_are_loaded_are_fetched(variant, unet, text, tmp_p
     assert lacking_files(tmp_path, variant) == []
 
 
-def test_another_variant_is_fetched_unless_a_release_has_fetched_all(tmp_path, monkeypatch):
+def test_another_variant_is_fetched_if_the_record_states_one(tmp_path, monkeypatch):
     place = {"path": "org/net", "revision": "0" * 40}
     record = tmp_path / "net.json"
     job = SimpleNamespace(output=[record], wildcards=SimpleNamespace(model="net"), params=place)

@@ -1,20 +1,33 @@
-"""Conversions whose checkpoint is gone: those of an earlier release become what the checkpoint would give now."""
+"""Converted checkpoints stay usable: without their checkpoint, in another process, and as the first release wrote them."""
 
+import json
+import os
 import shutil
+import subprocess
+import sys
 
 import pytest
 
 from earlier_conversions import make_earlier
 from official_layouts import save_official, tiny_official
 from own_checkpoints import LATENT_DIFFUSION_NETWORK, LAVIE_NETWORK, RAMVID_NETWORK, VIDEOCRAFTER_NETWORK, save_base
-from vidmem._compat.conversions import find_conversions, to_correct
 from vidmem._models.conversion import convert_checkpoint
+from vidmem._models.generation_spec import GenerationSpec
 from vidmem._models.kept_conversions import kept_record, renew_conversion
+from vidmem._models.loading import load_pipeline
 from vidmem.errors import VidmemError
 
 NETWORKS = {
     "lavie": LAVIE_NETWORK, "videocrafter": VIDEOCRAFTER_NETWORK, "ramvid": RAMVID_NETWORK, "ldm": LATENT_DIFFUSION_NETWORK,
 }  # fmt: skip
+PIPELINES = {"lavie": "LaViePipeline", "videocrafter": "VideoCrafterPipeline", "ramvid": "RaMViDPipeline"}
+LOAD_RAMVID = """
+import sys
+from vidmem._models.generation_spec import GenerationSpec
+from vidmem._models.loading import load_pipeline
+pipeline = load_pipeline(GenerationSpec("RaMViDPipeline", sys.argv[1]))
+print(type(pipeline.unet).__name__, type(pipeline.scheduler).__name__)
+"""
 
 
 @pytest.fixture(scope="module")
@@ -38,19 +51,46 @@ def contents(folder):
     return {path.relative_to(folder): path.read_bytes() for path in folder.rglob("*") if path.is_file()}
 
 
-def test_an_earlier_conversion_becomes_a_present_one(converted):
+def loaded(layout, folder):
+    return load_pipeline(GenerationSpec(PIPELINES[layout], str(folder)))
+
+
+def test_a_conversion_is_kept_without_its_checkpoint(converted):
     checkpoint, folder = converted
-    present = contents(folder)
-    model = {"path": str(folder), "checkpoint": checkpoint, "steps": 21}
-    assert to_correct([model, {"path": "org/net", "steps": 21}]) == ([], "")
-    make_earlier(folder)
-    assert (contents(folder) != present) == (checkpoint["layout"] != "ldm")
-    assert to_correct([model])[0] == [f"{folder}/model_index.json"] * (checkpoint["layout"] != "ldm")
-    assert to_correct([model | {"steps": 250}])[0] == [f"{folder}/model_index.json"] * (
-        checkpoint["layout"] not in ("ldm", "ramvid")
-    )
+    before = contents(folder)
     renew_conversion(kept_record(checkpoint, folder), folder)
-    assert contents(folder) == present
+    assert contents(folder) == before
+
+
+@pytest.mark.parametrize("converted", ["lavie", "ramvid", "videocrafter"], indirect=True)
+def test_an_early_conversion_loads_with_the_official_scheduler_and_its_files_stay(converted):
+    checkpoint, folder = converted
+    official = loaded(checkpoint["layout"], folder).scheduler
+    official.set_timesteps(21)
+    present = contents(folder)
+    make_earlier(folder)
+    early = contents(folder)
+    assert early != present
+
+    scheduler = loaded(checkpoint["layout"], folder).scheduler
+    scheduler.set_timesteps(21)
+    assert type(scheduler) is type(official)
+    assert scheduler.timesteps.tolist() == official.timesteps.tolist()
+    assert contents(folder) == early
+
+
+@pytest.mark.parametrize("converted", ["ramvid"], indirect=True)
+def test_a_saved_pipeline_names_its_family_and_loads_in_a_fresh_process(converted, tmp_path):
+    _, folder = converted
+    loaded("ramvid", folder).save_pretrained(tmp_path / "saved")
+    index = json.loads((tmp_path / "saved/model_index.json").read_text())
+    assert index["unet"] == ["vidmem.models.families.ramvid", "RaMViDUNet"]
+    assert index["scheduler"] == ["vidmem.models.families.ramvid", "RespacedDDPMScheduler"]
+
+    environment = os.environ | {"PYTHONPATH": os.pathsep.join(sys.path)}
+    command = [sys.executable, "-c", LOAD_RAMVID, tmp_path / "saved"]
+    printed = subprocess.run(command, env=environment, stdout=subprocess.PIPE, text=True, check=True).stdout
+    assert printed.split() == ["RaMViDUNet", "RespacedDDPMScheduler"]
 
 
 def test_what_another_checkpoint_or_base_gives_is_not_kept(converted, tmp_path):
@@ -65,27 +105,3 @@ def test_what_another_checkpoint_or_base_gives_is_not_kept(converted, tmp_path):
         renew_conversion(kept_record(checkpoint, folder), folder)
     weights.unlink()
     assert kept_record(checkpoint, folder) is None
-
-
-def test_a_conversion_is_found_by_the_path_that_its_checkpoint_had(tmp_path, monkeypatch):
-    """A path was relative to the working folder; without the file, it is taken for one beside the configuration."""
-    monkeypatch.chdir(tmp_path)
-    (tmp_path / "converted/data-net.pt").mkdir(parents=True)
-    (tmp_path / "config.pt").touch()
-
-    def name_of(checkpoint):
-        return checkpoint["file"].replace("/", "-")
-
-    models = {
-        name: {"path": f"converted/{name}", "checkpoint": {"file": file}}
-        for name, file in (("gone", "configs/data/net.pt"), ("new", "configs/data/new.pt"), ("there", "config.pt"))
-    }
-    given = [
-        {},
-        {"models": {name: {"checkpoint": {"file": f"data/{file}"}} for name, file in (("gone", "net.pt"), ("new", "new.pt"))}},
-    ]
-    find_conversions({"models": models | {"plain": {"path": "a/b"}}, "inversions": {}}, given, name_of)
-    assert {name: model["path"] for name, model in models.items()} == {
-        "gone": "converted/data-net.pt", "new": "converted/new", "there": "converted/there",
-    }  # fmt: skip
-    assert models["gone"]["checkpoint"] == {"file": "data/net.pt"}

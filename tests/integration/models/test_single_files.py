@@ -1,12 +1,10 @@
 """Every tensor of a model's files arrives in its network with its scale, or the error names it."""
 
 import copy
-import json
 import shutil
 from itertools import cycle
 
 import diffusers
-import pandas as pd
 import pytest
 import torch
 from peft import LoraConfig, get_peft_model
@@ -27,8 +25,6 @@ from single_files import (
     stable_diffusion_file,
     trained,
 )
-from vidmem._compat.forwarding.old_fine_tuning import load_original
-from vidmem._compat.wrong_models import mark_of, wrong_samples
 from vidmem._models.generation_spec import GenerationSpec
 from vidmem._models.loading import load_pipeline
 from vidmem._models.networks.precision import networks_of
@@ -123,10 +119,8 @@ def with_text(bases, kind):
 def test_a_checkpoint_of_stable_diffusion_loads_as_in_diffusers(bases, load, tmp_path, kind):
     ours, file = load("sd", with_text(bases, kind), "sd.safetensors"), tmp_path / "sd.safetensors"
     theirs = diffusers.StableDiffusionPipeline.from_single_file(file, config=str(bases["sd"][1]), local_files_only=True)
-    public = load_original(type(theirs), file, bases["sd"][1], {}, {})
     for name, network in networks_of(theirs).items():
         assert_holds(getattr(ours, name), network.state_dict())
-        assert_holds(getattr(public, name), network.state_dict())
 
 
 @pytest.mark.parametrize("has_one", [True, False])
@@ -230,29 +224,3 @@ def test_an_adapter_that_lacks_a_matrix_is_refused(bases, tmp_path, lost):
     save_file({name: value.clone() for name, value in load_file(file).items() if lost not in name}, file)
     spec = GenerationSpec(SD, str(bases["sd"][1]), adapters=[{"path": str(tmp_path), "scale": 1.0}])
     refused(lambda: load_pipeline(spec), "to_q.lora_")
-
-
-@pytest.mark.parametrize(("kind", "told"), [
-    ("plain", ""), ("scaled", "without their scales"), ("larger", "were not loaded"), ("with vae", "were not loaded"),
-    ("scaled folder", "without their scales"),
-])  # fmt: skip
-def test_stored_samples_of_wrongly_loaded_weights_are_named(bases, tmp_path, monkeypatch, kind, told):
-    monkeypatch.chdir(tmp_path)
-    folder, state = bases["experts"][1], trained(bases["experts"][0].transformer)
-    state = renamed(in_fp8(state)[0] if kind == "scaled" else state, WAN_NAMES, DENOISER)
-    more = {"larger": f"{DENOISER}img_emb.proj.0.bias", "with vae": "vae.conv1.bias"}
-    save_file(state | ({more[kind]: torch.ones(2)} if kind in more else {}), "high_noise.safetensors")
-    model = {"kind": "diffusers", "pipeline": WAN, "dtype": "float32", "path": str(folder), "revision": None}
-    if kind == "scaled folder":
-        model["path"] = str(changed_copy(folder, tmp_path / "copy", "transformer", lambda state: in_fp8(state)[0]))
-    else:
-        model["weights"] = {"path": ".", "revision": None, "weight_name": "high_noise.safetensors"}
-
-    def lines(provenance):
-        (tmp_path / "results/r/data/generated-m").mkdir(parents=True, exist_ok=True)
-        pd.DataFrame({"provenance": [json.dumps(provenance)]}).to_parquet("results/r/data/generated-m/0.clips.parquet")
-        return [*wrong_samples({"run": "r", "models": {"m": model}}, "vidmem a.yaml")]
-
-    found = lines(model | {"loaded_whole": True})
-    assert [told in line and "vidmem a.yaml --forcerun generate_clips" in line for line in found] == [True] * bool(told)
-    assert "weights" not in model or lines(model | mark_of(model)) == []

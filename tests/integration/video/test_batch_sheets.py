@@ -14,7 +14,6 @@ from PIL import Image
 from batch_sheets import boxes_of, event, listed_samples, make_grid, settled_model
 from sweeps import slow_except
 from trainer_folders import encoded, fill, view
-from vidmem._compat.older_audits import with_other_reading, without_new_doubts
 from vidmem._datasets.reading import Wanted, read_items
 from vidmem._tools.follow.arrivals import Snapshot
 from vidmem._tools.follow.configuration import Configuration
@@ -156,16 +155,3 @@ def test_a_followed_audit_cuts_a_sheet_that_comes_after_single_samples(tmp_path,
     fill(tmp_path, {"samples/b.png": image})
     assert boxes_of(samples(), image) == boxes
     assert followed.model[1]["training_sizes"] == [[28, 28]]
-
-
-@pytest.mark.parametrize(
-    ("version", "mark", "is_excused"),
-    [("0.4.0", "batch_sheets", True), ("0.4.0", "grids", False), ("0.6.0", "batch_sheets", False)],
-)
-def test_the_gate_excuses_only_sheets_that_a_release_could_not_see(version, mark, is_excused):
-    model = {"content": {"memorized": {"prompts": []}}, "read_as": {}, "prompts": [], "n_prompts": 1, "n_failed": 0}
-    before = {"provenance": {"vidmem": version, "corpus_sha256": "a"}, "models": {"m": model}}
-    coverage = {"training": {}, "generated": {"unsplit_sheets": {"n": 1, "file": "a.png"}}}
-    now = model | {"read_as": {"generated": [mark]}, "coverage": coverage, "training": {"n_clips": 1}}
-    assert (without_new_doubts(now, before)["coverage"]["generated"] == {}) == is_excused
-    assert ("batch sheets" in with_other_reading(before | {"models": {"m": now}}, before)[1]) == is_excused

@@ -16,7 +16,6 @@ from refusals import refused
 from vidmem._base.hashes import hash_file
 from vidmem._base.machine.faults import MachineError
 from vidmem._base.store import save_table
-from vidmem._invmm.call.call import weights_for
 from vidmem._weights import download, package_index
 from vidmem._weights.fetch import fetch_weights, user_weights
 from vidmem._weights.installer_settings import InstallerSettings
@@ -41,13 +40,13 @@ def source(meta_file):
 
 @pytest.fixture(scope="module", autouse=True)
 def remembered_conversions():
-    """Equal tensors are converted once for each calibration, and each network is checked once for each threshold."""
+    """Equal tensors are converted once, and each network is checked once for each threshold."""
     build, run, built, passed = network.build_network, check.check_network, {}, set()
 
-    def build_once(tensors, where, calibration):
-        key = calibration, *((name, tensor.flat[:8].tobytes()) for name, tensor in tensors.items())
+    def build_once(tensors, where):
+        key = tuple((name, tensor.flat[:8].tobytes()) for name, tensor in tensors.items())
         if key not in built:
-            built[key] = build(tensors, where, calibration)
+            built[key] = build(tensors, where)
         return built[key]
 
     def check_once(converted, where):
@@ -192,7 +191,7 @@ def chosen(results, **keys):
 
 def write_conversion(path):
     path.parent.mkdir(exist_ok=True)
-    path.write_bytes(with_source(b"network", OF_META, calibration=1))
+    path.write_bytes(with_source(b"network", OF_META))
 
 
 def write_note(root, file_name, sha256):
@@ -203,7 +202,7 @@ def write_note(root, file_name, sha256):
 def test_a_new_run_takes_what_its_folder_has(tmp_path):
     assert chosen(tmp_path) == (DEFAULT, "")
     write_conversion(tmp_path / "weights" / DEFAULT)
-    assert chosen(tmp_path) == (DEFAULT, OF_META)
+    assert chosen(tmp_path) == (DEFAULT, conversion_hash(OF_META))
 
 
 @pytest.mark.parametrize("stated_by", ["note", "table", "verdict"])
@@ -223,41 +222,25 @@ def test_a_stored_run_and_a_released_verdict_keep_the_wheel(stated_by, tmp_path)
 
 
 @pytest.mark.parametrize("keys", [(), ("path",), ("path", "sha256")], ids=["download", "named", "named with its hash"])
-def test_a_stored_run_rebuilds_its_calibration_and_a_new_run_gets_the_current_one(keys, hosts, meta_file, source, tmp_path):
+def test_a_stored_run_rebuilds_the_network_that_a_new_run_gets(keys, hosts, meta_file, source, tmp_path):
     given = {key: {"path": str(meta_file), "sha256": source}[key] for key in keys}
     config = {"run": "mine", "weights": {"descriptors": given} if given else {}, "descriptors": {"preset": "sscd-288"}}
-    write_note(tmp_path / "stored/mine", DEFAULT, source)
+    write_note(tmp_path / "stored/mine", DEFAULT, conversion_hash(source))
     networks = set()
-    for results, expected in (("stored", source), ("new", conversion_hash(source))):
+    for results in ("stored", "new"):
         wanted = weights_of_run(config, DEFAULT, tmp_path / results)
-        assert fetch_weights(DEFAULT, wanted.file, **wanted.source) == expected
+        assert fetch_weights(DEFAULT, wanted.file, **wanted.source) == conversion_hash(source)
         assert wanted.file.name == DEFAULT
-        networks.add(wanted.file.read_bytes()[:-200])  # without the note
-    assert len(networks) == 2
+        networks.add(wanted.file.read_bytes())
+    assert len(networks) == 1
     assert weights_hash(user_weights(DEFAULT, None, tmp_path)) == conversion_hash(source)
-
-
-def test_an_older_verdict_gets_its_calibration_beside_the_current_one(meta_file, source, tmp_path):
-    (tmp_path / "weights").mkdir()
-    (tmp_path / "weights" / DEFAULT).write_bytes(with_source(b"network", source))
-    (tmp_path / "old.json").write_text(json.dumps({"provenance": {"computed_by": [f"sscd-288 {source[:16]}"]}}))
-    named = {"descriptors": {"path": str(meta_file), "sha256": source}}
-    assert chosen(tmp_path, weights=named, against=str(tmp_path / "old.json")) == (f"{DEFAULT}-{source[:8]}", source)
-
-
-@pytest.mark.slow
-def test_stored_inversions_keep_their_calibration(meta_file, source, tmp_path):
-    (tmp_path / "released/inversions").mkdir(parents=True)
-    for name, expected in [("new", conversion_hash(source)), ("released", source)] * 2:
-        assert weights_hash(weights_for(tmp_path / name, DEFAULT, meta_file)) == expected
-        (tmp_path / name / "inversions").mkdir(exist_ok=True)
 
 
 def test_a_stored_run_keeps_its_file_when_the_weights_were_deleted(tmp_path):
     write_note(tmp_path / "released", DEFAULT, OF_WHEEL)
     assert chosen(tmp_path) == (DEFAULT, OF_WHEEL)
     write_conversion(tmp_path / "named")
-    beside = (f"{DEFAULT}-{OF_META[:8]}", OF_META)
+    beside = (f"{DEFAULT}-{conversion_hash(OF_META)[:8]}", conversion_hash(OF_META))
     assert chosen(tmp_path, weights={"descriptors": {"path": str(tmp_path / "named")}}) == beside
     write_note(tmp_path / "mine", *beside)
     shutil.rmtree(tmp_path / "released")

@@ -16,8 +16,6 @@ from vidmem._workflow.preflight.machine_needs import DISTRIBUTIONS
 
 OTHER_BUILDS = {"faiss-gpu": "faiss-cpu", "pytorch-cpu": "torch"}
 SUBJECTS = sorted({entry.subject for entry in (TABLES | FIGURES | PAPER).values()})
-ONLY_FOR_PROGRAMS = {("vidmem._workflow.snakemake_internals.patches.slurm_gpu_models", "allow_gpu_models")}
-"""Code that a forwarded name of a release leads to, and that no job calls."""
 ONLY_WITH_MODELS = {
     *(
         ("vidmem._models.generation.detector_records", f"_{name}_reader")
@@ -85,7 +83,7 @@ def test_no_job_imports_a_package_that_its_environment_lacks(root):
         assert environments, job
         for environment in environments:
             installed = installed_by(root / f"envs/{environment}.yaml")
-            unreached = set(ONLY_FOR_PROGRAMS)
+            unreached = set()
             if "diffusers" not in installed:
                 unreached |= ONLY_WITH_MODELS
             if "torch" not in installed:

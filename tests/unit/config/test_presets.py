@@ -7,7 +7,6 @@ import pytest
 import yaml
 
 from docs.generate.configuration import schema_keys
-from vidmem._compat.settings import translate
 from vidmem._config.completion import complete_config, preset_notices
 from vidmem._metrics.motion_rule import MotionRule
 from vidmem.errors import VidmemError
@@ -56,11 +55,6 @@ def test_a_stated_key_wins_and_is_told(schema):
 def test_an_unknown_preset_is_refused(schema, wrong):
     with pytest.raises(VidmemError, match="config key preset"):
         complete_config(PLAIN | {"preset": wrong}, schema)
-
-
-def test_a_configuration_with_a_preset_hears_of_no_former_defaults():
-    assert translate(dict(PLAIN))
-    assert translate(PLAIN | {"preset": "standard"}) == []
 
 
 def test_every_constant_is_a_key(schema):

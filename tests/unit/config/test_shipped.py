@@ -5,7 +5,6 @@ import re
 import pytest
 import yaml
 
-from vidmem._compat.settings import translate
 from vidmem._config.completion import complete_config, preset_notices
 from vidmem._workflow.setup.folder_audit import audit_of
 from workflow_helpers import ROOT
@@ -20,18 +19,10 @@ OWN_METHODS = ("config.yaml", "paper-", "ddpm-cifar10", "detection-study", "invm
 
 
 @pytest.mark.parametrize("name", TEXTS)
-def test_a_first_run_hears_of_no_earlier_release_and_no_departure(name, schema, monkeypatch, tmp_path):
+def test_a_first_run_hears_of_no_departure_from_its_preset(name, schema, monkeypatch, tmp_path):
     monkeypatch.chdir(tmp_path)
     config = yaml.safe_load(TEXTS[name])
-    assert translate(config) == []
     assert preset_notices(complete_config(config, schema), schema) == []
-
-
-def test_the_corrected_preset_is_named_if_one_of_its_keys_is_left_to_it():
-    config = yaml.safe_load(TEXTS["paper-video.yaml"])
-    del config["motion"]["filter"]["affine"]
-    (notice,) = translate(config)
-    assert notice.startswith("preset: paper-video")
 
 
 @pytest.mark.parametrize("name", [name for name in TEXTS if not name.startswith(OWN_METHODS)])

@@ -7,7 +7,6 @@ import tarfile
 import pandas as pd
 import pytest
 
-from vidmem._datasets.formats.webdataset import AS_RELEASED
 from vidmem._listing import fraction as parts
 from vidmem._listing.corpus import list_source, listed_items
 from vidmem._listing.listing_files import KEPT_LISTS
@@ -117,8 +116,3 @@ def test_tars_are_listed_again_only_when_they_change(tmp_path, monkeypatch):
         assert parts.count_left_out(source).total() == 40 - len(listed)
     (tmp_path / "tars/1.tar").write_bytes((tmp_path / "tars/0.tar").read_bytes())
     assert len(list_source(source)) > len(listed)
-
-
-def test_failed_downloads_can_be_listed_as_the_stored_shards_of_a_release_have_them(tmp_path):
-    listed = list_source(downloaded_tars(tmp_path / "tars") | {AS_RELEASED: True})
-    assert [item.problem for item in listed] == ["", "a sample without picture or video"] * 20 + ["failed to download"] * 20

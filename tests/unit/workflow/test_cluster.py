@@ -7,13 +7,6 @@ import yaml
 
 from vidmem._workflow.sizing.table import cost_table, costs_of
 from vidmem._workflow.slurm import held_jobs, ping_controller, watch_controller
-from vidmem._workflow.snakemake_internals.patches.slurm_arrays import with_whole_videos
-
-RELEASED_ARRAYS = (
-    "read_corpus,read_features,fill_index,make_controls,generate_clips,read_generated,probe_guidance,describe_frames,"
-    "compute_flow,describe_regions,measure_flow,search_content,search_regions,search_motion,sharpen_regions,mitigate_clips,"
-    "invert_images"
-)
 
 
 @pytest.fixture
@@ -29,12 +22,6 @@ def rules(root):
 
 def outputs(text):
     return text.split("    output:")[1].split("    log:")[0] if "    output:" in text else ""
-
-
-def test_the_profile_of_a_release_makes_an_array_of_every_sharded_rule(rules):
-    arrays = set(with_whole_videos(RELEASED_ARRAYS).split(","))
-    sharded = {name for name, text in rules.items() if re.search(r"{(shard|part|slice|block|tile)}", outputs(text))}
-    assert sharded - arrays == set()
 
 
 def test_jobs_of_a_part_state_how_many_there_are(rules):

@@ -5,7 +5,6 @@ from collections import Counter
 
 import pandas as pd
 
-from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._base.folder_walk import first_files, walk_folder
 from vidmem._base.store import save_table
 from vidmem._workflow import reread
@@ -32,13 +31,6 @@ def test_a_cause_of_failure_is_tried_a_few_times_and_hides_no_other():
     assert len(tried) == reread.TRIED_PER_CAUSE
     rare = {"rare": ("undecodable", "no decoder for the codec of the video")}
     assert reread.sample_failures(damaged | rare, Counter(map(reread.cause_of_failure, tried.values()))) == rare
-
-
-def test_a_listed_id_whose_file_is_an_mp4_is_not_opened_for_an_alpha_track(tmp_path):
-    names = {"plain": "a.mp4", "alpha": "a.mp4.webm", "quoted": 'a.mp4".webm', "bare": "123"}
-    rows = [clip_row({"file": "123", "recording": {"file": name}}, clip_id=key, fps=8.0) for key, name in names.items()]
-    save_table(tmp_path / "0.clips.parquet", clip_table(rows))
-    assert set(reread.suspects_of(str(tmp_path / "0.clips.parquet"))) == {"alpha", "quoted", "bare"}
 
 
 def test_the_origin_of_features_is_that_of_their_first_row(tmp_path):

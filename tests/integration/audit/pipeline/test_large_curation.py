@@ -135,14 +135,6 @@ def test_a_chain_of_look_alikes_does_not_outrank_duplicates(stream, tmp_path, mo
         assert groups["n_near_duplicate_clips"].min()["chain"] == 23
 
 
-def test_links_of_a_release_count_whole_clusters(stream, tmp_path):
-    shots = footage(stream, 6)
-    frames = {f"chain-{number}": shots[number : number + 2] for number in range(5)}
-    references = stored(tmp_path, clip_table(list(frames), caption=list(frames)), frames, 1)
-    released = pd.DataFrame({"node": [1, 2, 3, 4], "root": 0})
-    assert list(Clusters([references.files[0][0]], [released]).duplicates_by_caption()) == [4] * 5
-
-
 def test_counting_links_is_linear_in_the_size_of_a_cluster(stream, tmp_path, monkeypatch, compared):
     monkeypatch.setattr(near_duplicates, "MAX_LINKS", 10)
     frames = dict.fromkeys(map(str, range(200)), footage(stream, 2))

@@ -8,10 +8,8 @@ import pytest
 
 from array_files import Tensor, idx_bytes, npy_bytes, npz_bytes, safetensors_bytes, torch_bytes, zip_bytes
 from trainer_folders import fill, footage, grid, listed, view
-from vidmem._compat.older_audits import with_other_reading
 from vidmem._datasets.items.item import UNREAD, UNREAD_ARRAYS
 from vidmem._datasets.items.roles import NO_FOOTAGE
-from vidmem._listing.samples.listing import list_made
 
 
 def batch(count=16, side=32):
@@ -106,33 +104,12 @@ def test_samples_are_no_weights(tmp_path):
     assert len(footage(tmp_path)) == 32
 
 
-def test_masks_that_a_release_took_for_images_are_marked_for_the_gate(tmp_path):
-    found = listed(fill(tmp_path, healthy_files() | {"a.png": view(0, 256, 256)}))
-    assert "array_formats" in found["masks.npy"].read_as
-    assert not any(found[name].read_as for name in ("y.npz", "a_0256x0256_sd.npz", "cifar10-32x32.npz"))
-
-
-@pytest.mark.parametrize(("name", "words"), [("x_test.npy", "named arrays"), ("masks.npy", "array formats")])
-def test_the_gate_knows_of_arrays_that_a_release_took_for_samples(tmp_path, name, words):
-    fill(tmp_path, {name: npy_bytes(np.uint8(batch()[:, :1] > 0) * 255), "a.png": view(0)})
-    (made,) = list_made("model", {"path": str(tmp_path), "captions": "none"})
-
-    def verdict(marks, prompts):
-        model = {"read_as": {"generated": marks}, "prompts": prompts, "content": {}}
-        return {"provenance": {"vidmem": "0.5.0", "corpus_sha256": "equal"}, "models": {"model": model}}
-
-    older, note = with_other_reading(verdict(made.item.read_as, ["a"]), verdict(["arrays"], ["a", name]))
-    assert words in note
-    assert older["models"]["model"]["prompts"] is None
-
-
 @pytest.mark.parametrize("is_raw", [False, True])
-def test_the_gate_passes_over_only_the_dumps_that_a_release_ignored(tmp_path, is_raw):
-    were_ignored = dict.fromkeys(["generated.bin", "fake.pt", "samples.safetensors", "a.npz"], True)
-    were_ignored |= dict.fromkeys(["samples.pt", "images.bin", "out.npz"], False)
+def test_every_dump_that_is_not_read_is_marked(tmp_path, is_raw):
+    names = ["generated.bin", "fake.pt", "samples.safetensors", "a.npz", "samples.pt", "images.bin", "out.npz"]
     content = batch().tobytes() if is_raw else torch_bytes(batch())[:-999]
-    found = listed(fill(tmp_path, dict.fromkeys(were_ignored, content) | {"a.png": view(0)}), of_samples=True)
-    assert {name: UNREAD_ARRAYS in item.read_as for name, item in found.items() if item.problem} == were_ignored
+    found = listed(fill(tmp_path, dict.fromkeys(names, content) | {"a.png": view(0)}), of_samples=True)
+    assert {name: UNREAD_ARRAYS in item.read_as for name, item in found.items() if item.problem} == dict.fromkeys(names, True)
 
 
 def test_an_array_beside_an_image_of_its_name_may_show_something_else(tmp_path):

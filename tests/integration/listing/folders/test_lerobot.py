@@ -7,7 +7,6 @@ import pytest
 
 from robot_sets import counting, numbers_of, robot_set
 from trainer_folders import fill, folder_source, footage, listed, read_all, view
-from vidmem._compat.older_audits import with_other_reading
 from vidmem._listing import kept_listing
 from vidmem._listing.folders.episode_lists import episode_files, save_episode_lists
 from vidmem._listing.source_names import AUTO, File, named_sources
@@ -97,15 +96,6 @@ def test_episodes_inherit_the_id_the_side_and_the_copies_of_their_whole_file(tmp
     ids = [item.clip_id for item in items if item.role == "top"]
     assert ids[0] == whole.clip_id
     assert sides_of_whole_files(items, {f"name {whole.name}": "training"}) == dict.fromkeys(ids, "training")
-
-    def verdict(marks, copied):
-        model = {"read_as": {"training": marks}, "prompts": [], "content": {"verified": {"training": copied}}}
-        model["coverage"] = {"sha256": str(marks)}
-        return {"provenance": {"vidmem": "0.3.0", "corpus_sha256": "equal"}, "models": {"model": model}}
-
-    before, note = with_other_reading(verdict(["episodes"], [[ids[2]], [items[-1].clip_id]]), verdict([], [[whole.clip_id]]))
-    assert before["models"]["model"]["content"]["verified"]["training"] == [[whole.clip_id, ids[2]]]
-    assert "(episodes), so it cannot be verified" in note
 
 
 def test_a_kept_listing_has_the_episodes(tmp_path, monkeypatch):

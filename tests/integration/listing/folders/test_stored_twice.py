@@ -12,7 +12,6 @@ from PIL import Image
 from array_files import idx_bytes, torch_bytes
 from trainer_folders import folder_source
 from training_sets import split_set
-from vidmem._compat.older_audits import with_other_reading
 from vidmem._listing.own_layouts import list_folder
 from vidmem._workflow.setup.inventory import folder_lines
 
@@ -155,9 +154,3 @@ def test_the_files_get_the_prompts_and_the_repeat_is_told():
     assert [item.caption for item in found if not item.problem] == ["a cat", "a dog"]
     lines = folder_lines("Samples", {"path": "."}, found, "prompt")
     assert lines[2:] == ["  second form: 1, such as out.npz: the same pixels as other items (--include)"]
-
-    def verdict(marks):
-        model = {"read_as": {"generated": marks}, "prompts": [], "content": {}}
-        return {"provenance": {"vidmem": "0.5.0", "corpus_sha256": "equal"}, "models": {"model": model}}
-
-    assert "repeated arrays" in with_other_reading(verdict(found[0].read_as), verdict(["arrays"]))[1]

@@ -1,7 +1,5 @@
 """An image-to-video model gets the source's frame at its own size, whatever size the corpus has."""
 
-import json
-
 import numpy as np
 import pandas as pd
 import pytest
@@ -13,7 +11,6 @@ from trainer_folders import folder_source
 from vidmem._audit.extract.indexing import indexed_rows
 from vidmem._base.clip_table import clip_table
 from vidmem._base.store import save_array, save_table
-from vidmem._compat.wrong_models import mark_of, wrong_samples
 from vidmem._datasets.clip_frames import Frames
 from vidmem._datasets.reading import read_clips, wanted_of
 from vidmem._listing.corpus import each_item
@@ -94,24 +91,3 @@ def test_a_request_with_a_frame_of_another_shape_is_cropped_and_not_stretched(sp
     adapter = PipelineAdapter(spec_of("StableVideoDiffusionPipeline"), 0)
     image = adapter.arguments([Request("p", "", 0, first_frame=CLIP[0])])["image"]
     assert apart(np.asarray(image).reshape(32, 32, 3), as_trainers_fit(CLIP[0], (32, 32))) < CODEC_LEVELS
-
-
-@pytest.mark.parametrize(("stored", "fit", "size", "told"), [
-    ((256, 256), "crop", (480, 832), "cropped and stretched, from 256 x 256 to 480 x 832"),
-    ((256, 256), "crop", (64, 128), "cropped and stretched"), ((256, 256), "crop", (512, 512), "enlarged"),
-    ((256, 256), "stretch", (480, 832), "enlarged"), ((256, 256), "stretch", (64, 128), ""),
-    ((480, 832), "crop", (480, 832), ""), ((480, 832), "crop", (240, 416), ""),
-])  # fmt: skip
-def test_stored_samples_of_a_wrong_frame_are_named(tmp_path, monkeypatch, stored, fit, size, told):
-    monkeypatch.chdir(tmp_path)
-    model = {"kind": "diffusers", "pipeline": "WanImageToVideoPipeline", "dtype": "bfloat16", "path": "gone", "corpus": "own"}
-    model |= {"size": size, "first_frame": "target"}
-    config = {"run": "r", "models": {"m": model}, "corpora": {"own": {"size": stored, "sources": [{"fit": fit}]}}}
-
-    def lines(marks):
-        save_table("results/r/data/generated-m/0.clips.parquet", pd.DataFrame({"provenance": [json.dumps(model | marks)]}))
-        return [*wrong_samples(config, "vidmem a.yaml")]
-
-    found = lines({"loaded_whole": True})
-    assert [told in line and "vidmem a.yaml --forcerun generate_clips" in line for line in found] == [True] * bool(told)
-    assert lines(mark_of(model)) == []

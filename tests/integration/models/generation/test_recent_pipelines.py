@@ -17,7 +17,6 @@ from recent_specs import ROUNDING, decoded_latents, distance, recent_spec, save_
 from refusals import refused
 from sampling import samples_of
 from vidmem._base.seeding import torch_stream
-from vidmem._compat.wrong_models import mark_of
 from vidmem._models.generation.adapter import PipelineAdapter, Request
 from vidmem._models.generation.limits import cut_prompt
 from vidmem._models.generation.output import as_frames
@@ -102,15 +101,6 @@ def test_qwen_image_is_guided_as_configured(adapter_for):
     assert told(guidance=1.0) == [1.0, None, None]
     assert told(negative_prompt="blurred") == [3.0, None, ["blurred"]]
     assert told(guidance=1.0, arguments={"true_cfg_scale": 5.0}) == [5.0, None, [" "]]
-
-
-@pytest.mark.parametrize(("changes", "differs"), [
-    ({}, True), ({"guidance": 1.0}, False), ({"negative_prompt": " "}, True),
-    ({"negative_prompt": " ", "guidance": 4.0}, False),
-    ({"negative_prompt": " ", "arguments": {"true_cfg_scale": 2.0}}, False), ({"pipeline": "FluxPipeline"}, False),
-])  # fmt: skip
-def test_samples_of_qwen_image_are_marked_where_a_release_made_others(changes, differs):
-    assert bool(mark_of(vars(recent_spec("QwenImagePipeline", "")) | changes)) == differs
 
 
 @pytest.mark.parametrize("name", ["Cosmos2_5_PredictBasePipeline", "Cosmos3OmniPipeline"])

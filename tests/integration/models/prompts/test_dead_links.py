@@ -9,7 +9,7 @@ import pytest
 from vidmem._audit.report.exhibits.prompt_card import prompt_card
 from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._models.prompts.audit_prompts import prompts_of_file, prompts_of_shards
-from vidmem._models.prompts.caption_ranks import MOST_DUPLICATES, curated_ranks, ranks_by_duplicates, ranks_by_repeats
+from vidmem._models.prompts.caption_ranks import curated_ranks, ranks_by_duplicates, ranks_by_repeats
 from vidmem._models.prompts.curation import curate, static_signals
 
 
@@ -52,12 +52,6 @@ def test_every_order_ends_with_the_dead_caption_and_takes_live_targets(lost):
     curated = curate(signals, {}, [], "corpus", "MIT")
     assert curated.iloc[-1][["prompt", "rank"]].tolist() == ["dead", 4]
     assert "without a usable video or image: 1." in prompt_card("c", "f", curated, {})
-
-
-def test_signals_of_a_release_serve_both_orders():
-    clips, signals = corpus()
-    stored = signals.drop(columns=MOST_DUPLICATES).assign(rank=[2, 3, 4, 1])
-    assert targets(clips, curated_ranks([stored])) == targets(clips, ranks_by_duplicates([stored])) == ["d1", "b2", "c1", "a0"]
 
 
 def test_the_log_counts_the_dead_captions(caplog):

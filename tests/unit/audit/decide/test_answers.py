@@ -5,18 +5,14 @@ import pytest
 
 from refusals import refused
 from vidmem._audit.decide.answers import (
-    INCONCLUSIVE,
-    NO_EVIDENCE,
-    REPLAYS,
-    UNDEFINED,
     AnswerRule,
     Floor,
     difference_interval,
+    is_clear,
     lacking_parts,
 )
 from vidmem._base.statistics import Interval, share_interval
 from vidmem._base.text import percent
-from vidmem.analysis.answers import answer_of
 
 RULE = AnswerRule(margin=0.1, missing=0.1)
 
@@ -45,40 +41,36 @@ def test_the_floor_is_that_of_as_many_clips_as_a_prompt_has(stream):
 
 
 @pytest.mark.parametrize(
-    ("found", "floor", "answer"),
-    [((38, 100), (0, 18), REPLAYS), ((3, 100), (0, 100), NO_EVIDENCE), ((0, 1000), (90, 100), NO_EVIDENCE),
-     ((12, 96), (2, 18), INCONCLUSIVE), ((48, 48), (18, 18), INCONCLUSIVE), ((0, 8), (0, 8), INCONCLUSIVE),
-     ((0, 1000), (0, 1000), NO_EVIDENCE)],
+    ("found", "floor", "clear", "is_above"),
+    [((38, 100), (0, 18), True, True), ((3, 100), (0, 100), True, False), ((0, 1000), (90, 100), True, False),
+     ((12, 96), (2, 18), False, False), ((48, 48), (18, 18), False, False), ((0, 8), (0, 8), False, False),
+     ((0, 1000), (0, 1000), True, False)],
 )  # fmt: skip
-def test_a_share_is_read_against_its_floor(found, floor, answer):
-    assert answer_of(share_interval(*found), Floor(share_interval(*floor)), [], RULE).answer == answer
+def test_a_share_is_read_against_its_floor(found, floor, clear, is_above):
+    share, floor = share_interval(*found), Floor(share_interval(*floor))
+    assert is_clear(share, floor, RULE) == clear
+    assert (floor.excess(share).low > 0) == is_above
 
 
 def test_more_tries_make_replays_harder_and_no_evidence_no_easier():
     """By hand, 6 of 96 and 1 of 18: 0.0625 - 0.0556 + hypot(0.1297 - 0.0625, 0.0556 - 0.0099) = 0.088, whatever the tries."""
     few, floor = share_interval(3, 96), share_interval(1, 18)
-    read = answer_of(few, Floor(floor, 2), [], RULE)
-    assert (read.answer, "rate of 10 % would have been detected" in read.reason) == (NO_EVIDENCE, True)
-    assert read.difference.high == answer_of(few, Floor(floor), [], RULE).difference.high == pytest.approx(0.0485, abs=1e-4)
-    assert read.difference.low < answer_of(few, Floor(floor), [], RULE).difference.low
+    assert is_clear(few, Floor(floor, 2), RULE)
+    of_one, of_two = (Floor(floor, tries).excess(few) for tries in (1, 2))
+    assert of_two.high == of_one.high == pytest.approx(0.0485, abs=1e-4)
+    assert of_two.low < of_one.low < 0
     assert Floor(floor, 8).excess(share_interval(6, 96)).high == pytest.approx(0.0882, abs=1e-4)
     # 12 of 96 are no 'no evidence', though chance had 8 tries; 40 of 96 exceed the floor of one try, not that of eight.
-    assert answer_of(share_interval(12, 96), Floor(floor, 8), [], RULE).answer == INCONCLUSIVE
-    answers = [answer_of(share_interval(40, 96), Floor(floor, tries), [], RULE).answer for tries in (1, 8)]
-    assert answers == [REPLAYS, INCONCLUSIVE]
+    assert not is_clear(share_interval(12, 96), Floor(floor, 8), RULE)
+    assert Floor(floor).excess(share_interval(40, 96)).low > 0
+    assert not is_clear(share_interval(40, 96), Floor(floor, 8), RULE)
 
 
-def test_what_is_missing_makes_an_answer_inconclusive():
-    share, floor = share_interval(90, 100), Floor(share_interval(0, 50))
-    assert answer_of(share, floor, [], RULE).answer == REPLAYS
+def test_what_is_missing_beyond_the_stated_share_is_named():
     lacking = lacking_parts({"ok": 6, "missing": 8, "undecodable": 2}, 30, 100, RULE)
     assert lacking == ["10 of 16 training items could not be compared", "30 of 100 prompts produced no sample"]
-    answer = answer_of(share, floor, lacking, RULE)
-    assert (answer.answer, answer.reason) == (INCONCLUSIVE, "; ".join(lacking))
     assert lacking_parts({"ok": 9, "missing": 1}, 10, 100, RULE) == []
     assert len(lacking_parts({}, 0, 0, RULE)) == 2
-    assert answer_of(share, None, [], RULE).answer == INCONCLUSIVE
-    assert answer_of(None, floor, [], RULE).answer == UNDEFINED
 
 
 def test_a_rule_outside_its_range_is_refused():

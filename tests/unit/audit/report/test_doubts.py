@@ -13,8 +13,6 @@ from vidmem._audit.report.grain import is_grainy
 from vidmem._audit.report.sample_quality import alikeness, roughness, why_alike, why_grainy, why_rough
 from vidmem._base.clip_shards import ClipShards
 from vidmem._base.clip_table import clip_row, clip_table
-from vidmem._base.reasons import code_of
-from vidmem._compat.older_audits import without_new_doubts
 
 
 def features(vectors, prompts=None):
@@ -92,16 +90,3 @@ def test_coarse_noise_is_grainy_and_a_plain_or_tiny_frame_is_not(stream):
     assert is_grainy(cv2.resize(noise, (512, 512), interpolation=cv2.INTER_CUBIC))
     assert not is_grainy(np.zeros_like(noise))
     assert not is_grainy(noise[:4])
-
-
-def test_a_gate_against_a_release_excuses_only_the_noise_that_it_did_not_judge(photograph, stream):
-    run = run_with(noise=[unfinished(photograph, stream)] * 8, real=[photograph] * 8)
-    new, rough = (
-        {"doubt": why, "doubt_code": code_of(why)}
-        for why in (why_grainy(run, "noise", "real"), why_rough(run, "noise", "real"))
-    )
-    released = {"models": {"m": {}}}
-    assert not without_new_doubts(new, released)["doubt"]
-    assert not without_new_doubts({"doubt": str(new["doubt"])}, released)["doubt"]  # 0.7.0 stored no code
-    assert without_new_doubts(new, {"models": {"m": {"training_sources": {"n_versions": 0}}}})["doubt"]
-    assert without_new_doubts(rough, released)["doubt"]

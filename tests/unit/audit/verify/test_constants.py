@@ -11,13 +11,11 @@ DEFINITION = re.compile(r"^([A-Z][A-Z_0-9, ]*) = ", re.MULTILINE)
 
 @pytest.fixture(scope="module")
 def modules_of(root):
-    """The name of each constant -> the modules that define it. Former names in _compat do not count."""
+    """The name of each constant -> the modules that define it."""
     scripts = root / "workflow_scripts"
     modules = defaultdict(list)
     for path in (scripts / "vidmem").rglob("*.py"):
         parts = path.relative_to(scripts).with_suffix("").parts
-        if "_compat" in parts:
-            continue
         for names in DEFINITION.findall(path.read_text(encoding="utf-8")):
             for name in names.split(", "):
                 modules[name].append(".".join(parts))

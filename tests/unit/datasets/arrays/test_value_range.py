@@ -6,7 +6,7 @@ import numpy as np
 import pytest
 
 from trainer_folders import view
-from vidmem._datasets.arrays.value_range import OTHER_RANGE, UNCERTAIN_RANGE, ranges_of, summarize, to_rgb
+from vidmem._datasets.arrays.value_range import UNCERTAIN_RANGE, ranges_of, summarize, to_rgb
 from vidmem._video.images import USUAL
 from vidmem.errors import ClipError
 
@@ -124,8 +124,5 @@ def test_levels_that_the_values_contradict_are_said(array, levels, span):
     assert spans(array, levels=levels) == [span]
 
 
-def test_only_arrays_that_releases_read_otherwise_are_marked():
+def test_stating_the_range_that_is_found_changes_nothing():
     assert json.dumps(decide(UNIT, levels=[0.0, 1.0])) == json.dumps(decide(UNIT)) == '[[0, 1, "", "", []]]'
-    images = UNIT.copy()
-    images[2, 5, 5, 0] = -0.3
-    assert decide(images)[0].read_as == (OTHER_RANGE,)

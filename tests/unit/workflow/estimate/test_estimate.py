@@ -2,24 +2,23 @@
 
 import math
 import re
+from dataclasses import replace
 
 import pandas as pd
 import pytest
 import yaml
 
-from estimate_cases import RATES, UNKNOWN, changed, counted_work
+from estimate_cases import UNKNOWN, changed
 from output_layouts import check_keys
 from vidmem._base.store import save_array, save_json
-from vidmem._compat.forwarding.old_estimate import cost_rows, feature_work, gpu_rules, unknown_counts
-from vidmem._compat.forwarding.old_rates import load_rates
 from vidmem._config.completion import complete_config
 from vidmem._records.outputs.tools import ESTIMATE
-from vidmem._workflow.estimate.cost import Cost, Estimate
+from vidmem._workflow.estimate.cost import Cost, Estimate, estimate_audit
 from vidmem._workflow.estimate.downloads import download_rows
 from vidmem._workflow.estimate.dry_run import parse_job_stats
 from vidmem._workflow.estimate.output import estimate_record, estimate_text, hours_of
 from vidmem._workflow.estimate.quantities import duration
-from vidmem._workflow.estimate.rule_work import Work, network_calls
+from vidmem._workflow.estimate.sizes import size_audit
 from vidmem._workflow.estimate.spans import Span
 from vidmem._workflow.estimate.storage import index_bytes, storage_rows
 from vidmem._workflow.estimate.workload import count_workload
@@ -39,50 +38,14 @@ def test_storage_is_counted_by_hand(tiny):
     assert storage_rows(tiny, count_workload(tiny))["frames"] == Span(0, 66 * 32 * 16 * 3)  # the controls'
 
 
-def test_products_are_counted_by_hand(tiny):
-    work = {one.rule: one.amount for one in counted_work(tiny)}
-    asked, trained = 6 + 48 + 6, 14  # held-out, generated and mitigated frames; frames of members and pictures
-    assert work["search_content"] == Span.of(asked * trained * 512)
-    assert work["search_motion"] == Span.of((5 + 40 + 5) * 10 * 3 * (512 + 512))
-    assert work["cluster_corpus"] == Span.of(14 * 14 * 512)
-    assert work["read_corpus"] == Span.of(5)
-
-
-def test_an_index_is_at_most_an_exact_scan(tiny, schema):
-    config = changed(tiny, schema, search={"method": "index"})
-    exact, index = ({one.rule: one.amount for one in counted_work(given)} for given in (tiny, config))
-    assert index["search_content"] == Span(0, exact["search_content"].high)
-
-
-def test_a_corpus_without_stored_frames_costs_what_one_with_them_costs(tiny):
-    """The same footage read, described and with its flow computed, by one rule instead of three."""
-    corpora = {name: corpus | {"keep_frames": False} for name, corpus in tiny["corpora"].items()}
-    streamed = tiny | {"corpora": corpora}
-    seconds = []
-    for config in (tiny, streamed):
-        work = [one for one in feature_work(config, count_workload(config)) if one.rule != "make_controls"]
-        jobs = {rule: 1 for rule in {one.rule for one in work if one.amount.high}}
-        costs = {cost.rule: cost for cost in cost_rows(jobs, {}, work, {"cpu": load_rates("cpu")}, set(), {})}
-        seconds.append(costs)
-    apart, together = seconds
-    assert set(together) == {*apart, "read_features"} - {"read_corpus"}
-    assert "clips, " in together["read_features"].work
-    rules = ("read_corpus", "describe_frames", "compute_flow")
-    starts = sum(next(rate.start for rate in load_rates("cpu") if rate.of == rule) for rule in rules)
-    whole = [sum(cost.seconds.high for cost in costs.values()) for costs in seconds]
-    assert whole[1] == pytest.approx(whole[0], abs=starts)
-
-
 def test_a_corpus_that_is_not_here_is_unknown_or_as_large_as_expected(tiny, schema):
     away = {"own": {"frames": 6, "size": [32, 16], "sources": [{"name": "clips", "kind": "folder", "path": "nowhere"}]}}
     config = changed(tiny, schema, corpora=away)
     work = count_workload(config)
     assert (work.corpora["own"].clips(), work.prompts["net"]) == (UNKNOWN, UNKNOWN)
-    costs = cost_rows({"read_corpus": 2}, {}, feature_work(config, work), {"cpu": load_rates("cpu")}, set(), {})
-    assert costs[0].seconds.high == math.inf
-    lines = unknown_counts(config, work, costs)
-    assert any("estimate.clips.own" in line and "nowhere" in line for line in lines)
-    assert any("estimate.prompts.net" in line for line in lines)
+    (line,) = size_audit(config).unknown
+    assert "estimate.clips.own" in line
+    assert "nowhere" in line
     told = count_workload(changed(config, schema, estimate={"clips": {"own": 1000}}))
     assert told.sets[0].clips == Span.of(1000)
     assert told.sets[0].frames == Span.of(6000)
@@ -90,39 +53,26 @@ def test_a_corpus_that_is_not_here_is_unknown_or_as_large_as_expected(tiny, sche
     assert told.prompts["net"] == Span.of(1000)
 
 
-def test_costs_are_counts_times_rates():
-    work = [
-        Work("describe_frames", "frame", Span(100, 200), variant="sscd-288"),
-        Work("generate_clips", "evaluation", Span.of(50), "./net", "", {"path": "./net", "frames": 6, "size": [32, 16]}, "net"),
-        Work("invert_images", "evaluation", Span.of(50), "./x", "", {"path": "./x", "frames": 1, "size": [8, 8]}, "back"),
-    ]
-    jobs = {"all": 1, "describe_frames": 4, "generate_clips": 2, "invert_images": 2, "plot": 5}
-    rows = cost_rows(jobs, {"plot": 2}, work, {"cpu": RATES, "gpu": RATES}, {"generate_clips", "invert_images"}, {})
-    cost = {row.rule: row for row in rows}
-    assert sum(row.jobs for row in rows) == 14
-    assert cost["describe_frames"].seconds == Span(4 * 2 + 50, 4 * 2 + 100)
-    assert cost["generate_clips"].seconds == Span.of(2 * 9 + 5)
-    assert (cost["invert_images"].seconds, cost["invert_images"].missing) == (UNKNOWN, ("back",))
-    assert (cost["plot"].seconds, cost["plot"].to_do) == (Span.of(15), 2)
-    assert cost["all"].seconds == Span.of(0)
-    assert hours_of(rows, gpu=False) == Span(58 + 15, 108 + 15)
-    told = cost_rows(jobs, {}, work, {"cpu": RATES, "gpu": RATES}, {"generate_clips", "invert_images"}, {"back": 2.0})
-    assert {row.rule: row for row in told}["invert_images"].seconds == Span.of(2 * 9 + 100)
+def test_rules_hold_a_gpu_if_their_networks_use_one(tiny, schema, tmp_path):
+    def holding_a_gpu(**keys):
+        config = changed(tiny, schema, device="cuda", **keys)
+        jobs = dict.fromkeys(("generate_clips", "describe_frames", "compute_flow"), 1)
+        return {cost.rule for cost in estimate_audit(config, jobs, jobs, tmp_path, with_downloads=False).costs if cost.gpu}
+
+    assert holding_a_gpu() == {"generate_clips"}
+    in_torch = holding_a_gpu(descriptors={"preset": "sscd-mixup-288"}, flow={"estimator": "raft-large"})
+    assert in_torch == {"generate_clips", "describe_frames", "compute_flow"}
 
 
-def test_gpu_rates_are_not_invented(tiny):
-    work = count_workload(tiny)
-    table = {"cpu": load_rates("cpu"), "gpu": load_rates("cuda")}
-    calls = network_calls(tiny, work)
-    costs = cost_rows({"generate_clips": 2}, {}, calls, table, gpu_rules(tiny), {})
-    assert costs[0].seconds == UNKNOWN
-    assert any("estimate.seconds.net" in line for line in unknown_counts(tiny, work, costs))
+def test_a_stated_rate_prices_each_evaluation_and_the_target_costs_nothing(tiny, schema, tmp_path):
+    def priced(seconds):
+        config = changed(tiny, schema, estimate={"seconds": {"net": seconds}})
+        return estimate_audit(config, {"all": 1, "generate_clips": 2}, {}, tmp_path, with_downloads=False).costs
 
-
-def test_gpu_rules_follow_the_networks(tiny, schema):
-    assert "describe_frames" not in gpu_rules(tiny)
-    config = changed(tiny, schema, descriptors={"preset": "sscd-mixup-288"}, flow={"estimator": "raft-large"})
-    assert {"describe_frames", "compute_flow"} <= gpu_rules(config)
+    (target, fast), (_, slow) = priced(1.0), priced(3.0)
+    evaluations = 4 * 2 * 10 * 2  # prompts, samples, steps and passes
+    assert slow.seconds.high - fast.seconds.high == pytest.approx(2.0 * evaluations)
+    assert target.seconds == Span.of(0)
 
 
 def test_job_stats_of_the_last_table_count():
@@ -176,25 +126,21 @@ def test_downloads_name_what_a_model_is_converted_from_and_its_parts_elsewhere(t
 
 
 def test_the_text_and_the_record_say_the_same(tiny, tmp_path):
-    work = count_workload(tiny)
-    calls = network_calls(tiny, work)
-    jobs = {"all": 1, "describe_frames": 8, "generate_clips": 2, "plot": 3}
-    costs = cost_rows(jobs, {"plot": 3}, feature_work(tiny, work) + calls, {"cpu": RATES}, set(), {})
-    estimate = Estimate("tiny", "cpu", costs, storage_rows(tiny, work), calls, download_rows(tiny, tmp_path), ["a corpus"])
+    jobs = {"all": 1, "describe_frames": 8, "generate_clips": 2, "search_content": 3}
+    estimate = replace(estimate_audit(tiny, jobs, {"search_content": 3}, tmp_path), unknown=["a corpus"])
     text, record = estimate_text(estimate), estimate_record(estimate)
     check_keys(record, ESTIMATE)
     assert "all jobs" in text
-    assert "74 to 140 frames" in text
+    assert "140 frames" in text
     assert "a corpus" in text
     assert record["jobs"] == 14
-    assert record["cpu_seconds"]["low"] == hours_of(costs, gpu=False).low
-    assert {rule["rule"]: rule["to_do"] for rule in record["rules"]}["plot"] == 3
+    assert record["cpu_seconds"]["low"] == hours_of(estimate.costs, gpu=False).low > 0
+    assert {rule["rule"]: rule["to_do"] for rule in record["rules"]}["search_content"] == 3
     save_json(tmp_path / "estimate.json", record)  # no bound is infinite there
 
 
-def test_bounds_that_are_not_known_are_null(tiny):
-    unbounded = Work("generate_clips", "evaluation", UNKNOWN, "./net", "", tiny["models"]["net"], "net")
-    costs = cost_rows({"generate_clips": 1}, {}, [unbounded], {"cpu": RATES}, set(), {})
+def test_bounds_that_are_not_known_are_null():
+    costs = [Cost("generate_clips", 1, 1, "", Span(9.0, math.inf), False, (), ())]
     assert estimate_record(Estimate("x", "cpu", costs, {}, [], [], []))["cpu_seconds"] == {"low": 9.0, "high": None}
 
 

@@ -189,7 +189,7 @@ def test_a_still_image_is_one_whatever_its_split(still, found):
 @pytest.mark.parametrize("absent", ["", "joint"])
 def test_the_guards_default_leads_the_curves_and_displaces_none_of_the_papers(absent):
     labels = pd.Series([False, True], index=["a", "b"])
-    scores = {name: labels.astype(float) for name in DETECTORS if name != absent}  # programs for 0.3.0 know no joint score
+    scores = {name: labels.astype(float) for name in DETECTORS if name != absent}
     figure = detection_roc([{"title": "t", "labels": labels, "scores": scores}])
     drawn = [line.get_label() for line in figure.axes[0].lines]
     assert drawn[0] == DETECTORS["stability" if absent else "joint"].label
