@@ -2,6 +2,7 @@
 
 import math
 
+from completed_configs import as_stated
 from vidmem._config.completion import complete_config
 from vidmem._workflow.estimate.rates import Rate
 from vidmem._workflow.estimate.spans import Span
@@ -10,7 +11,7 @@ UNKNOWN = Span(0, math.inf)
 
 
 def changed(config, schema, **keys):
-    return complete_config(config | keys, schema)
+    return complete_config(as_stated(config) | keys, schema)
 
 
 RATES = [

@@ -144,7 +144,7 @@ def run_windows(project: Path) -> Path:
     targets = [
         autoencoder,
         "data/corpus-streamed/0.flows.npy",
-        "data/corpus-tiny/0.measured.pooled.npy",
+        "data/corpus-tiny/0.pooled.npy",
         "data/generated-supplied/0.frames.npy",
         "index/tiny/content.faiss",
         "index/tiny/motion.faiss",

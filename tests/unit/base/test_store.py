@@ -79,7 +79,7 @@ def test_files_without_checksums_are_refused(tmp_path):
     np.save(tmp_path / "b.npy", np.array([{"a": 1}], dtype=object), allow_pickle=True)
     TABLE[["value"]].to_parquet(tmp_path / "a.parquet")
     for name in ("a.npy", "b.npy", "a.parquet"):
-        with pytest.raises(VidmemError, match="older version"):
+        with pytest.raises(VidmemError, match="checksum"):
             READERS[(tmp_path / name).suffix](tmp_path / name)
     save_checked(tmp_path / "c.npy", lambda file: np.save(file, np.array([{"a": 1}], dtype=object), allow_pickle=True))
     with pytest.raises(VidmemError, match=r"whole \.npy"):
@@ -158,15 +158,15 @@ def test_files_state_their_recipe(tmp_path):
         write_as("")
     paths = [str(tmp_path / name) for name in WRITERS]
     assert {recipe_of(path) for path in paths} == {"0123456789abcdef"}
-    check_recipes(dict.fromkeys([*paths, str(tmp_path / "none.npy"), __file__], ("rule", ["other", "0123456789abcdef"])), CALL)
+    check_recipes(dict.fromkeys([*paths, str(tmp_path / "none.npy"), __file__], ("rule", "0123456789abcdef")), CALL)
     with pytest.raises(VidmemError, match="a.parquet: another recipe, 0123456789abcdef") as found:
-        check_recipes({paths[0]: ("rule", ["0123456789abcdef"]), paths[1]: ("rule", ["other"])}, CALL)
+        check_recipes({paths[0]: ("rule", "0123456789abcdef"), paths[1]: ("rule", "other")}, CALL)
     assert found.value.hint == f"{CALL} --force -- {paths[1]}; then run again"
     many = [tmp_path / f"{number}.npy" for number in range(6)]
     for path in many:
         np.save(path, np.zeros(3))
     with pytest.raises(VidmemError, match="and 1 more") as found:
-        check_recipes({str(path): ("read_corpus", ["other"]) for path in many}, CALL)
+        check_recipes({str(path): ("read_corpus", "other") for path in many}, CALL)
     assert found.value.hint == f"{CALL} --forcerun read_corpus"
 
 

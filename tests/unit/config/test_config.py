@@ -7,6 +7,7 @@ from copy import deepcopy
 import pytest
 import yaml
 
+from completed_configs import as_stated
 from refusals import refused
 from vidmem._config.completion import complete_config
 from vidmem._config.model_locations import check_pinned, check_there
@@ -50,7 +51,7 @@ def change(config, path, value):
         ("motion/k", 0, [">= 1", "motion.k"]),
         ("motion/k", 8, ["frames > motion.k", "corpora.default.frames"]),
         ("motion/threshold", float("nan"), ["a finite number", "motion.threshold"]),
-        ("motion/filter/static", float("inf"), ["motion.filter.static"]),
+        ("motion/filter/static_area", float("inf"), ["motion.filter.static_area"]),
         ("models/reference-text/pipeline", "TextToVideoSDPipline", ["did you mean 'TextToVideoSDPipeline'", "reference-text"]),
         ("models/reference-text/pipeline", "Mine", ["a class of diffusers", "'Mine'", "own needs trust_remote_code: true"]),
         ("models/reference-text/scheduler", "DDIMSchedulr", ["did you mean 'DDIMScheduler'", "reference-text.scheduler"]),
@@ -126,7 +127,7 @@ def test_defaults_are_filled_and_the_input_is_left_alone(config, schema):
     assert config == before
     assert completed["models"]["reference-text"]["dtype"] == "float32"
     assert completed["motion"]["filter"]["sides"] == "either"
-    assert complete_config(completed, schema) == completed
+    assert complete_config(as_stated(completed), schema) == completed
 
 
 def test_every_key_is_described(schema):
@@ -234,7 +235,7 @@ def test_clips_from_elsewhere_are_sampled_as_their_corpus(config, schema):
     keys = ("frames", "size", "fps", "fit")
     closed = complete_config(given, schema)["models"]["closed"]
     assert [closed[key] for key in keys] == [6, [32, 48], 12.5, "stretch"]
-    assert complete_config(complete_config(given, schema), schema)["models"]["closed"] == closed
+    assert complete_config(as_stated(complete_config(given, schema)), schema)["models"]["closed"] == closed
     own = complete_config(change(given, "models/closed/fps", 8), schema)["models"]["closed"]
     assert [own[key] for key in keys] == [6, [32, 48], 8, "stretch"]
     several = change(given, f"corpora/{corpus}/sources", [*sources, {"name": "c", "kind": "list", "path": "c.csv", "fps": 8}])
@@ -320,7 +321,7 @@ def test_a_model_that_the_audit_trains_lies_in_the_output_of_the_training(root, 
     model["trained"] = "text-to-video"
     completed = complete_config(deepcopy(config), schema)
     assert completed["models"]["tiny-text"]["path"] == "results/smoke/trained/text-to-video"
-    assert complete_config(deepcopy(completed), schema) == completed
+    assert complete_config(as_stated(completed), schema) == completed
     model |= keys
     with pytest.raises(VidmemError, match=told):
         complete_config(config, schema)

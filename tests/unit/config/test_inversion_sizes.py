@@ -12,7 +12,9 @@ def with_inversion(size):
     return {
         "run": "sizes",
         "corpora": {"own": {"frames": 1, "size": [32, 32], "sources": [{"name": "images", "kind": "folder", "path": "data"}]}},
-        "inversions": {"back": {"corpus": "own", "pipeline": "DDPMPipeline", "path": "./pixels", "size": size}},
+        "inversions": {
+            "back": {"corpus": "own", "pipeline": "DDPMPipeline", "path": "./pixels", "preset": "small", "size": size}
+        },
         "estimate": {"clips": {"own": 1000}},
     }
 

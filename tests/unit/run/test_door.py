@@ -11,6 +11,7 @@ from refusals import refused
 from vidmem._base import store
 from vidmem._base.folder_walk import walk_folder
 from vidmem._base.machine.file_locks import hold_locks
+from vidmem._base.run_marks import is_run
 from vidmem._listing.folders.named_files import walk_source
 from vidmem._run.door import RunFolder, left_out_runs
 from vidmem._workflow.setup.given_sets import sample_sets
@@ -52,7 +53,7 @@ def test_a_new_or_an_empty_folder_is_taken_and_opening_writes_nothing():
     put(ROOT / ".gitkeep")
     RunFolder(ROOT).note({})
     put(ROOT / "report.html")
-    assert RunFolder(ROOT).record() == {}
+    assert RunFolder(ROOT).record() == {"format": 1}
 
 
 def test_a_file_a_dead_link_and_the_folder_of_the_weights_are_refused():
@@ -66,7 +67,7 @@ def test_a_file_a_dead_link_and_the_folder_of_the_weights_are_refused():
 def test_the_runs_of_every_release_are_known_without_a_mark(exhibit, tmp_path):
     unpack(MUSEUM / exhibit, tmp_path)
     for root in Path("results").glob("*/"):
-        assert RunFolder(root).record() == {}
+        assert is_run(root, os.listdir(root))
     assert [entry.path for entry in walk_folder(Path()) if entry.path.parts[0] == "results"] == []
 
 

@@ -14,6 +14,7 @@ from vidmem._audit.report.summary import comparison_of, notes_of, summary_lines,
 
 FLOOR = {"n": 60, "n_scored": 60, "share": 0.0667, "low": 0.026, "high": 0.16}
 RATE = {"counts": "copies", "count": 34, "n": 96, "rate": 0.354, "low": 0.27, "high": 0.45}
+UNUSABLE = {"training": {"n": 8, "of": 78, "status": "missing", "cause": "gone", "n_cause": 8}}
 MODEL = {
     "label": "Reference", "corpus": "c", "prompted": True, "prompts": ["a", "b"], "n_prompts": 96, "n_ok": 96, "n_failed": 0,
     "replayed": {"content": ["a", "b"], "motion": []}, "training": {"n_clips": 78, "n_compared": 78}, "notes": [],
@@ -49,7 +50,7 @@ def with_copies(label):
     [
         (0, 0, 0.2, "detected if the search finds every copy (recall not measured).", "20 % (recall not measured)"),
         (0, 4, 1.0, "motion; no rate is ruled out, because the search failed its self-test.", "no rate is ruled out"),
-        (0, 4, 0.2, "motion; no rate is ruled out, because", "no rate is ruled out"),  # as releases stated it
+        (0, 4, 0.2, "motion; no rate is ruled out, because", "no rate is ruled out"),
         (2, 4, 1.0, "motion; no rate is ruled out by this few samples.", "no rate is ruled out"),
     ],
 )
@@ -65,6 +66,7 @@ def test_the_answer_comes_first_then_five_copies_then_all_that_was_left_out():
     model = with_copies("Reference") | {
         "n_failed": 4,
         "training": {"n_clips": 78, "n_compared": 70},
+        "unusable": UNUSABLE,
         "shared": {"n": 11, "of": 18},
     }
     model["content"]["n_scored"] = 92
@@ -74,7 +76,7 @@ def test_the_answer_comes_first_then_five_copies_then_all_that_was_left_out():
         "Copies:",
         *["  0.96  “a red car” matches car.mp4"] * 5,
         "  and 29 more",
-        "Note: 8 of 78 training items could not be compared.",
+        "Note: 8 of 78 training items could not be compared: gone (status missing).",
         "Note: 4 of 96 prompts produced no sample.",
         "Note: 11 of 18 matching samples match several training items at once, perhaps",
         "  through a common logo or layout: review them.",
@@ -88,7 +90,7 @@ def test_no_evidence_by_content_says_what_it_does_not_cover():
 
 
 def test_the_answer_on_content_alone_refers_to_no_report_for_its_notes(monkeypatch):
-    model = changed(n_failed=4, training={"n_compared": 70}, shared={"n": 11, "of": 18}, content={"n_scored": 80})
+    model = changed(n_failed=4, unusable=UNUSABLE, shared={"n": 11, "of": 18}, content={"n_scored": 80})
     monkeypatch.setattr(content_answer, "models_of", lambda _: {"model": model})
     monkeypatch.setattr(content_answer, "matches_table", lambda *_: None)
     lines, _, _ = content_answer.content_answer(None)
@@ -156,7 +158,7 @@ def test_a_threshold_that_chance_reaches_is_told_with_the_answer_at_a_calibrated
 def test_notes_are_data_and_what_was_not_compared_comes_first():
     leaks = [{"held_out": f"h{n}", "training": "t", "score": 0.9} for n in range(5)]
     model = changed(
-        leaks=leaks, n_failed=4, training={"n_compared": 70}, replayed={"motion": ["a", "b", "c"]},
+        leaks=leaks, n_failed=4, unusable=UNUSABLE, replayed={"motion": ["a", "b", "c"]},
         content={"definition": {"threshold": 0.5, "uncalibrated": {"n": 12, "needs": 100}},
                  "dismissed": {"n": 2, "share": 0.33}, "held_out": FLOOR | {"source": "training"}, "n_scored": 92},
     )  # fmt: skip

@@ -1,4 +1,4 @@
-"""Clips that could not be used are counted with their most common cause, and the gate compares with an audit that lost some."""
+"""Clips that could not be used are counted with their most common cause, and the gate refuses an audit that lost some."""
 
 import copy
 
@@ -41,7 +41,7 @@ def test_the_answer_names_the_cause_on_one_line():
 
 @pytest.fixture
 def verdicts(root):
-    """A verdict of today with 40 training clips, and one of b8fa1d5 on a corpus of another hash."""
+    """A verdict with 40 training clips, and the same on a corpus of another hash."""
     now = read_verdict(root / "tests/museum/files/b8fa1d5/verdict.json", "against")
     del now["models"]["elsewhere"]
     now["models"]["text"]["training"] = {"n_clips": 40, "n_compared": 40, "absent": {}}
@@ -52,24 +52,6 @@ def verdicts(root):
 
 def gate(now, before):
     return pd.DataFrame(compare_verdicts(now, before, {"margin": 0.0, "common": 0.9}, 0.95)).set_index("kind")
-
-
-def test_the_gate_compares_with_a_release_that_lost_clips_and_names_them(verdicts):
-    now, before = verdicts
-    before["models"]["text"]["training"] |= {"n_compared": 38, "absent": {"undecodable": 2}}
-    for verdict, threshold in ((now, 0.41), (before, 0.4)):
-        verdict["models"]["text"]["content"]["definition"] |= {"threshold": threshold, "false_positive_rate": 0.01}
-    row = gate(now, before).loc["content"]
-    assert row["passes"]
-    changed, lost = row["note"].split("; ")
-    assert_states(changed, "another way", "threshold")
-    assert_states(lost, "older audit", "2 real clips", "cannot be verified", "same corpus")
-
-
-def test_a_lost_held_out_clip_counts_too(verdicts):
-    now, before = verdicts
-    before["models"]["text"]["content"]["held_out"]["n_scored"] -= 1
-    assert "could not read 1 real clip that" in gate(now, before).loc["content", "note"]
 
 
 @pytest.mark.parametrize(

@@ -62,23 +62,6 @@ def with_findings(found, sha256, neighbours=0):
     return found
 
 
-def test_unchanged_samples_pass_against_a_verdict_that_knew_no_scenes():
-    before = verdict("a", replayed=10)
-    before["models"]["m"]["generated_sha256"] = "old"
-    passes, text = gate(with_findings(verdict("abc", replayed=60), "old"), before)
-    assert (passes, text.count("only one verdict tells a copy from the same scene")) == (True, 3)
-    assert not gate(with_findings(verdict("abc", replayed=60), "new"), before)[0]
-    assert not gate(with_findings(verdict("abc", replayed=60), "old"), with_findings(before, "old"))[0]
-
-
-def test_unchanged_samples_pass_against_a_verdict_with_another_sense_of_duplicates():
-    before, now = (with_findings(verdict("a", 170, baseline), "same") for baseline in (0.88, 0.92))
-    assert not gate(now, before)[0]
-    now["models"]["m"]["content"]["rule"] = "verified_copies"
-    assert gate(now, before)[0]
-    assert not gate(with_findings(now, "other"), before)[0]
-
-
 def test_in_a_narrow_domain_the_gate_goes_by_copies():
     before = with_findings(verdict("a", 180, 0.95), "old", 55)
     assert gate(with_findings(verdict("a", 195, 0.95), "new", 55), before)[0]
@@ -141,30 +124,11 @@ def test_on_request_the_gate_fails_on_a_newly_exposed_source():
     assert [row["passes"] for limit in (0.01, 0.02) for row in check_limits(now, {"memorized_rate": limit})] == [False, True]
 
 
-def test_the_gate_notes_that_times_were_recognized_in_more_names():
-    now = exposing({"baby": "a"})
-    before = verdict(["a"], baseline=0.95)
-    for one, count in ((now, 3), (before, 9)):
-        one["models"]["m"]["training_sources"] = {"found_by": "an id with times", "n": count}
-    passes, text = gate(now, before, new_sources=0)
-    assert (passes, "into other sources" in text) == (True, True)
-
-
 def test_the_baseline_of_a_verdict_without_sources_does_not_blind_the_gate():
     now = exposing({"baby": "a"})
     now["models"]["m"]["training_sources"] = {"found_by": "their folders"}
     passes, text = gate(now, verdict(["a"], baseline=0.95), new_sources=0)
     assert (passes, "into other sources" in text) == (True, True)
-
-
-@pytest.mark.parametrize("is_unchanged", [True, False])
-def test_the_same_samples_pass_against_the_rule_of_0_4(is_unchanged):
-    now, before = exposing({"baby": "a", "flute": "x"}), exposing({"baby": "a"})
-    now["models"]["m"]["content"]["memorized"]["prompts"] = []
-    before["models"]["m"]["generated_sha256"] = "same"
-    now["models"]["m"]["generated_sha256"] = "same" if is_unchanged else "other"
-    passes, text = gate(now, before, new_sources=0)
-    assert (passes, "the rule changed" in text) == (is_unchanged, True)
 
 
 def test_memorized_samples_below_a_calibrated_threshold_fail_the_gate():
@@ -175,14 +139,6 @@ def test_memorized_samples_below_a_calibrated_threshold_fail_the_gate():
     assert [gate(now, before)[0], gate(now, now)[0]] == [False, True]
 
 
-@pytest.mark.parametrize(("listed", "passes"), [(9, False), (10, True)])
-def test_a_source_is_new_only_if_a_released_verdict_lists_all_its_matches(listed, passes):
-    released = verdict()
-    released["models"]["m"]["content"]["worst"] = [{"training": "a", "memorised": True}] * listed
-    found, text = gate(exposing({"flute": "x"}), released, new_sources=0)
-    assert found == ("not enforced" in text) == passes
-
-
 @pytest.mark.parametrize(("score", "passes"), [(0.55, True), (0.65, False)])
 def test_a_lower_calibrated_threshold_is_no_rise(score, passes):
     now = verdict(replayed=30)
@@ -190,13 +146,3 @@ def test_a_lower_calibrated_threshold_is_no_rise(score, passes):
     model["content"]["definition"]["threshold"] = 0.5
     model["replayed_scores"] = {"content": dict.fromkeys(model["replayed"]["content"], score)}
     assert gate(now, verdict())[0] == passes
-
-
-@pytest.mark.parametrize("is_unchanged", [True, False])
-def test_the_gate_names_the_rule_on_poses_and_passes_the_same_samples(is_unchanged):
-    now, before = verdict(["a", "b"]), verdict(["a"])
-    now["models"]["m"]["content"]["verified"]["baseline"] = {"n": 3, "of": 200}
-    before["models"]["m"]["generated_sha256"] = "same"
-    now["models"]["m"]["generated_sha256"] = "same" if is_unchanged else "other"
-    passes, text = gate(now, before)
-    assert (passes, "a shared pose is no copy" in " ".join(text.split())) == (is_unchanged, True)

@@ -20,7 +20,7 @@ def test_rows_of_lists_say_why_they_have_no_prompt(tmp_path, suffix):
     assert list(listed["reason"][:count]) == [f"no prompt: it has the character {mark}" for mark in REFUSED.values()]
     assert listed["prompt_id"].is_unique
     assert listed["prompt_id"].iloc[-1] == f"{listed['prompt_id'].iloc[-2]}-2"  # a mark makes no other prompt
-    clips = pd.DataFrame({"clip_id": ["c"], "split": ["member"], "copies": [1]})
+    clips = pd.DataFrame({"clip_id": ["c"], "split": ["member"], "copies": [1], "status": ["ok"]})
     audit = prompts_of_file(tmp_path / f"l{suffix}", clips)
     assert list(audit["reason"]) == list(listed["reason"])
 

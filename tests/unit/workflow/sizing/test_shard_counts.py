@@ -8,6 +8,7 @@ import pandas as pd
 import pytest
 from PIL import Image
 
+from completed_configs import as_stated
 from sized_audits import films, paper_audit, sized
 from vidmem._base.identity import shard_of
 from vidmem._base.store import save_table
@@ -46,7 +47,7 @@ def test_each_corpus_of_the_paper_has_its_own_shards():
     assert numbers(audit, "ucf101") == (2, 16, 1, 0)
     assert 900 < audit.shard_count("webvid-laion") < 1200
     assert 1800 < CostModel(audit).job("scan_motion", {"set": "corpus-webvid-laion"}).cpu_s < 2 * 3600
-    assert numbers(sized(without_sharding(audit.config)), "ucf101") == (2, 16, 1, 0)
+    assert numbers(sized(as_stated(without_sharding(audit.config))), "ucf101") == (2, 16, 1, 0)
 
 
 def test_a_small_corpus_has_the_shards_and_the_hash_of_the_default():
@@ -88,21 +89,19 @@ def test_a_job_takes_what_the_start_of_its_run_has_found():
     assert sized(films(10**6), is_job=True).config["sharding"] == started.config["sharding"]
 
 
-def test_a_finished_run_of_a_release_keeps_its_shards_and_its_searches():
+def test_a_finished_run_without_a_record_keeps_its_shards():
     store("data/corpus-films/shards-clips.json", json.dumps({"clips": [["0.clips.parquet", 1, 1]] * 2}))
-    store("negatives-motion/films/0.parquet")
-    store("prompts/signals-films.parquet")
-    assert numbers(begun(sized(films(100_000)))) == numbers(sized(films(100_000))) == (2, 2, 1, 0)
+    assert numbers(begun(sized(films(100_000)))) == numbers(sized(films(100_000))) == (2, 2, 2, 1)
 
 
 @pytest.mark.parametrize(("shard", "shards", "rows"), [(0, 1000, 33), (617, 1000, 10), (1, 2, 1), (0, 2, 0), (0, 1, 40)])
-def test_one_shard_of_a_release_tells_how_many_it_had(shard, shards, rows):
+def test_one_shard_of_a_run_without_a_record_tells_how_many_it_had(shard, shards, rows):
     store_shard("corpus-films", "clip_id", shard, shards, rows)
     assert numbers(sized(films(10**6)))[:2] == (shards, min(shards, 16))
 
 
 @pytest.mark.parametrize("shards", [2, 16])
-def test_samples_of_a_release_are_kept_before_any_corpus_was_read(shards):
+def test_stored_samples_are_kept_before_any_corpus_was_read(shards):
     store_shard("generated-mine", "prompt_id", 1, shards, 40)
     assert numbers(sized(films(100_000)))[:2] == (10, shards)
 

@@ -12,7 +12,11 @@ import pytest
 from PIL import Image
 
 from footage import read_video
+from stated_findings import held_out
 from vidmem._audit.decide.results import Results
+from vidmem._audit.decide.table import findings_from, pairs_of_scores
+from vidmem._audit.report.corpus_counts import CorpusCounts
+from vidmem._audit.report.digests import CorpusDigests
 from vidmem._audit.report.exhibits.detection import detection_roc, magnitude_steps
 from vidmem._audit.report.exhibits.figures import pair_words, picture_grid, plain_text, save_figure, strip
 from vidmem._audit.report.exhibits.matches import gallery
@@ -20,8 +24,11 @@ from vidmem._audit.report.exhibits.memorization import copies_figure
 from vidmem._audit.report.exhibits.playable_clips import MARK, save_mp4, side_by_side
 from vidmem._audit.report.exhibits.score_distributions import score_distributions
 from vidmem._audit.report.exhibits.table_files import save_exhibit, to_latex, to_markdown
+from vidmem._audit.report.model_verdict import ModelResults, model_verdict
 from vidmem._audit.report.rate_tables import HELD_OUT, memorization_rows, real_rows
+from vidmem._audit.report.verdict import with_provenance
 from vidmem._audit.search.scores import VerdictRule, prompt_verdicts
+from vidmem._base.clip_shards import ClipShards
 from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._base.statistics import IntervalRule
 from vidmem._listing.samples.skipped_stages import NOT_DONE, not_done_for_files
@@ -243,10 +250,28 @@ def test_clips_play_in_step_and_matching_frames_are_marked(stream):
     assert np.array_equal(both[-1, :, :32], training[-1])
 
 
-def test_verdict_quotes_the_caption_of_the_corpus_that_was_searched(tmp_path):
-    from vidmem._base.store import save_table
-    from vidmem.exhibits.verdict import audit_verdict
+def verdict_from(table, scores, clips, corpora, config, not_done):
+    """The verdict on samples that have only scores. Each model has the corpus of its name, and corpus a has a baseline."""
+    models = {}
+    for name, scored, made, corpus in zip(config["models"], scores, clips, corpora, strict=True):
+        real = held_out(4, flagged=1) + held_out(3, kind="motion", flagged=1) if name == "a" else []
+        results = ModelResults(
+            name=name,
+            config=config,
+            clips=made,
+            training=corpus,
+            counts=CorpusCounts(ClipShards.of(corpus)),
+            findings=findings_from(pairs_of_scores(scored, "content")),
+            real_findings=findings_from(real),
+            is_verified=False,
+            scores=scored,
+            shares=table,
+        )
+        models[name] = model_verdict(results, None)
+    return with_provenance(models, config, scores, CorpusDigests(corpora).sha256, pd.DataFrame(not_done))
 
+
+def test_verdict_quotes_the_caption_of_the_corpus_that_was_searched():
     corpora, clips, scores = [], [], []
     for name in ("a", "b"):
         about = {"clip_id": "same", "set": f"corpus-{name}", "split": "member", "copies": 1, "pixels": name}
@@ -256,11 +281,7 @@ def test_verdict_quotes_the_caption_of_the_corpus_that_was_searched(tmp_path):
                  "natural": ""}  # fmt: skip
         corpora.append(clip_table([row]))
         clips.append(clip_table([generated]))
-        scores.append(str(tmp_path / f"scores-{name}.parquet"))
-        save_table(
-            scores[-1],
-            pd.DataFrame([match | {"verdict": True, "preset": f"preset of {name}", "search": "exact", "view": ""}]),
-        )
+        scores.append(pd.DataFrame([match | {"verdict": True, "preset": f"preset of {name}", "search": "exact", "view": ""}]))
     share = {f"{kind}_{part}": 0.5 for kind in ("content", "motion") for part in ("share", "low", "high")}
     share |= {"content_scored": 1, "motion_scored": 0}
     rows = [{"model": m, "corpus": m, "kind": "all", "n_prompts": 1, "n_ok": 1, "n_failed": 0, **share} for m in "ab"]
@@ -271,13 +292,11 @@ def test_verdict_quotes_the_caption_of_the_corpus_that_was_searched(tmp_path):
         held | {"corpus": "b", "n_prompts": 0} | dict.fromkeys(share, np.nan),
     ]
     table = pd.DataFrame(rows)
-    table.to_csv(tmp_path / "table2.csv", index=False)
     config = {"run": "r", "seed": 0, "interval": {"level": 0.95}, "answer": {"margin": 0.1, "missing": 0.1}}
     config |= {"content": {"metric": "gsscd", "samples": "any"}, "motion": {"metric": "ofs_k", "samples": "every"}}
     config["models"] = {name: {"corpus": name, "path": "x", "kind": "video", "label": f"Model {name}"} for name in "ab"}
     left_out = [{"model": "a", "what": "inversion", "status": "not_defined", "reason": "generated elsewhere, n/a"}]
-    pd.DataFrame(left_out).to_csv(tmp_path / "not_done.csv", index=False)
-    verdict = audit_verdict(tmp_path / "table2.csv", {}, scores, clips, pd.concat(corpora), config, tmp_path / "not_done.csv")
+    verdict = verdict_from(table, scores, clips, corpora, config, left_out)
     assert verdict["not_done"] == left_out
     assert verdict["models"]["a"]["content"]["held_out"] == {"n": 4, "n_scored": 4, "share": 0.25, "low": 0.25, "high": 0.25}
     assert (verdict["models"]["a"]["motion"]["n_scored"], verdict["models"]["a"]["motion"]["held_out"]["n_scored"]) == (0, 3)
@@ -294,7 +313,7 @@ def test_verdict_quotes_the_caption_of_the_corpus_that_was_searched(tmp_path):
     assert quoted == ["caption of a", "caption of b"]
     assert verdict["provenance"]["computed_by"] == ["preset of a", "preset of b"]
     corpora[1] = corpora[1].assign(pixels="other")
-    changed = audit_verdict(tmp_path / "table2.csv", {}, scores, clips, pd.concat(corpora), config, tmp_path / "not_done.csv")
+    changed = verdict_from(table, scores, clips, corpora, config, left_out)
     assert changed["provenance"]["corpus_sha256"] != verdict["provenance"]["corpus_sha256"]
 
 
