@@ -68,7 +68,7 @@ def row(number):
 def video():
     """A colour for each frame. Noise would make a page of megabytes."""
     file, colours = io.BytesIO(), np.random.default_rng(0).integers(0, 256, (16, 1, 1, 3)).astype(np.uint8)
-    write_mp4(file, np.tile(colours, (1, 32, 64, 1)), 8.0, 128, 2)
+    write_mp4(file, np.tile(colours, (1, 32, 32, 1)), 8.0, 128, 2)
     return file.getvalue()
 
 
@@ -80,6 +80,11 @@ def write_page(path, count, address, beside=False):
 
 def parts_of_page(count, address, beside=False):
     rows, played = [row(number).to_page() for number in range(count)], video()
+
+    def preview(place, kind, side):
+        file = address(f"pair-{place}-{kind}-{side}.mp4", played)
+        return {"address": file, "fps": 8, "frames": 16, "first_s": 0, "flickers": place == 1}
+
     told = {
         part: [HOSTILE]
         for part in ("copied", "calibration", "copies", "detection", "mitigation", "inversion", "lacking", "repeated")
@@ -90,7 +95,7 @@ def parts_of_page(count, address, beside=False):
         "to_fix": [{"clip_id": "t1", "file": HOSTILE, "action": "drop it", "reason": "so", "sample_name": "g1", "score": 0.9}],
         "training": rows_of_items(pd.DataFrame([clip(number) for number in range(8)])), "beside": beside, "level": 0.95,
         "videos": {f"{one['model']}/{one['sample']}/{one['content']['source']}/{kind}":
-                   {"address": address(f"pair-{place}-{kind}.mp4", played), "fps": 8, "first": 5, "flickers": place == 1}
+                   {"sides": [preview(place, kind, side) for side in (0, 1)]}
                    for place, one in enumerate(rows[:9]) for kind in ("content", "motion")},
         "status": [{"set": "corpus-x", "source": HOSTILE, "split": "member", "status": "ok", "reason": "", "clips": 8}],
         "counts": clips_of_models(rows, VERDICT), "configuration": HOSTILE,

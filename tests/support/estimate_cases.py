@@ -2,8 +2,7 @@
 
 import math
 
-from completed_configs import as_stated
-from vidmem._config.completion import complete_config
+from vidmem._config.completion import as_stated, complete_config
 from vidmem._workflow.estimate.rates import Rate
 from vidmem._workflow.estimate.spans import Span
 

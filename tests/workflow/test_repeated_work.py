@@ -241,7 +241,7 @@ def test_the_command_shares_the_cache_and_sees_a_file_that_kept_its_size_and_dat
     run(again, *words)
     assert not [*(again / "results/weights").glob("plain-*")]  # the first job that loads the network leaves this file
     expected = first[1].matches.query("kind == 'content'").drop(columns="model")
-    found = read_matches(again / "results/samples/content.csv").drop(columns=["model", "reason_code"])
+    found = read_matches(again / "results/samples/content.csv").drop(columns="model")
     pd.testing.assert_frame_equal(found.astype(expected.dtypes), expected)
     state = (file := again / "samples/new.mp4").stat()
     file.chmod(0o600)

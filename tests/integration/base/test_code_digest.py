@@ -59,7 +59,7 @@ def test_the_guesses_about_folders_are_behind_a_job_that_lists(root, script):
 
 def test_the_modules_of_all_families_are_behind_what_loads_a_model(root):
     """A record names its module as text; a digest that missed it would let a stage keep what other code made."""
-    named = {name.replace("vidmem.", "_").replace(".", "/") for name in family_modules()}
+    named = {name.removeprefix("vidmem.").replace(".", "/") for name in family_modules()}
     for rule in ("generate_clips", "invert_images", "probe_guidance", "convert_model"):
         assert named <= set(script_modules(root / "workflow_scripts", rule))
 

@@ -5,6 +5,7 @@ import re
 import shutil
 import signal
 import sys
+from pathlib import Path
 
 import diffusers
 import numpy as np
@@ -41,7 +42,7 @@ HOSTILE = "=<img src=x>&.mp4"
 def pixels_for_sscd(monkeypatch):
     from inverted_cases import describe
 
-    monkeypatch.setattr(call, "user_weights", lambda *given: __file__)
+    monkeypatch.setattr(call, "user_weights", lambda *given: Path(__file__))
     monkeypatch.setattr(call, "load_describer", lambda *given: describe)
 
 

@@ -2,6 +2,7 @@
 
 import json
 import sys
+from copy import copy
 from dataclasses import replace
 from pathlib import Path
 
@@ -58,8 +59,10 @@ def test_an_inversion_of_another_device_is_resumed_and_one_of_another_default_is
     forbid_work(monkeypatch)
     assert invert("chelsea.png")[0] == 0
 
-    def of_another_plan(inverter, plan, *arguments):
-        return identities(inverter, replace(plan, steps=plan.steps + 1), *arguments)
+    def of_another_plan(inverter, *arguments):
+        other = copy(inverter)
+        other.plan = replace(inverter.plan, steps=inverter.plan.steps + 1)
+        return identities(other, *arguments)
 
     stored = {path: path.read_bytes() for path in ROOT.glob("inversions/*")}
     monkeypatch.setattr(engine.Inverter, "_identities", of_another_plan)

@@ -204,12 +204,11 @@ def test_only_one_file_of_a_training_is_fetched(loaded, other, is_named, root, t
     assert files_in(tmp_path) == {file}
 
 
-@pytest.mark.parametrize("stated", [{}, {"variant": None}])
-def test_a_stored_record_with_unused_files_outlives_the_cache(stated, tmp_path, monkeypatch):
+def test_a_stored_record_with_unused_files_outlives_the_cache(tmp_path, monkeypatch):
     repository = APART | {"unet/model.onnx_data": "w"}
     serve(repository, tmp_path / "old", monkeypatch)
     (download("org/net", "0" * 40) / "unet/model.onnx_data").write_text("w")
-    stored = record_of_files("org/net", "0" * 40, {}) | stated
+    stored = record_of_files("org/net", "0" * 40, {}) | {"variant": None}
     assert "unet/model.onnx_data" in stored["files"]
     record = tmp_path / "net.json"
     record.write_text(json.dumps(stored))

@@ -7,9 +7,8 @@ from copy import deepcopy
 import pytest
 import yaml
 
-from completed_configs import as_stated
 from refusals import refused
-from vidmem._config.completion import complete_config
+from vidmem._config.completion import as_stated, complete_config
 from vidmem._config.model_locations import check_pinned, check_there
 from vidmem._config.schema import load_schema
 from vidmem._models.families.records import family_pipelines, official_call
@@ -321,7 +320,7 @@ def test_a_model_that_the_audit_trains_lies_in_the_output_of_the_training(root, 
     model["trained"] = "text-to-video"
     completed = complete_config(deepcopy(config), schema)
     assert completed["models"]["tiny-text"]["path"] == "results/smoke/trained/text-to-video"
-    assert complete_config(as_stated(completed), schema) == completed
+    assert complete_config(as_stated(deepcopy(completed)), schema) == completed
     model |= keys
     with pytest.raises(VidmemError, match=told):
         complete_config(config, schema)

@@ -4,8 +4,7 @@ import re
 
 import pytest
 
-from completed_configs import as_stated
-from vidmem._config.completion import complete_config
+from vidmem._config.completion import as_stated, complete_config
 from vidmem._config.model_locations import check_pinned
 from vidmem._models.families.records import family_pipelines, official_families
 from vidmem.errors import VidmemError

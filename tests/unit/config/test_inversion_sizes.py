@@ -13,7 +13,13 @@ def with_inversion(size):
         "run": "sizes",
         "corpora": {"own": {"frames": 1, "size": [32, 32], "sources": [{"name": "images", "kind": "folder", "path": "data"}]}},
         "inversions": {
-            "back": {"corpus": "own", "pipeline": "DDPMPipeline", "path": "./pixels", "preset": "small", "size": size}
+            "back": {
+                "corpus": "own",
+                "pipeline": "DDPMPipeline",
+                "path": "./pixels",
+                "preset": "small",
+                "size": size,
+            }
         },
         "estimate": {"clips": {"own": 1000}},
     }

@@ -4,11 +4,9 @@ import json
 from fnmatch import fnmatchcase
 
 import pytest
-import yaml
 
 from docs.generate.configuration import schema_keys
 from vidmem._config.completion import complete_config, preset_notices
-from vidmem._metrics.motion_rule import MotionRule
 from vidmem.errors import VidmemError
 from workflow_helpers import config_in
 
@@ -68,13 +66,3 @@ def test_a_stated_key_of_the_filter_leaves_the_others_of_the_preset(schema):
     assert config["motion"]["filter"] == dict(
         static=None, static_magnitude=0.0005, affine=None, entropy=0.5, sides="either", per_frame=True
     )
-
-
-def test_the_keys_of_the_upgrade_page_give_the_former_numbers_of_the_video_paper(root, schema):
-    keys = yaml.safe_load(
-        (root / "docs/how-to/upgrade.md").read_text().split("### The video paper")[1].split("```")[1].removeprefix("yaml")
-    )
-    config, former = (
-        complete_config(PLAIN | own, schema) for own in ({"preset": "paper-video"} | keys, {"motion": {"metric": "ofs_k"}})
-    )
-    assert (config["content"], MotionRule.of(config["motion"])) == (former["content"], MotionRule.of(former["motion"]))

@@ -104,8 +104,6 @@ class Code(StrEnum):
     """The file has further images, which were not compared."""
     COMPOSITED = auto()
     """Transparent parts were put on a background."""
-    TRANSPARENCY_IGNORED = auto()
-    """Transparent parts were read with their stored colours."""
     ALPHA_TRACK = auto()
     """The video has an alpha track."""
     SCALED = auto()

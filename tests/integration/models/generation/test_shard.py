@@ -5,22 +5,19 @@ from __future__ import annotations
 import numpy as np
 import pandas as pd
 
+from frames_in_memory import FramesInMemory
 from vidmem._models.generation.shard import first_frames, requests_of
 
 
 def test_prompts_without_a_target_are_rows_with_a_reason():
-    class Corpus:
-        clips = pd.DataFrame({"clip_id": ["a", "b"], "set": "corpus-films", "status": ["ok", "missing"], "split": "member"})
-
-        def read(self, name, clip_ids):
-            assert (name, list(clip_ids)) == ("corpus-films", ["a"])
-
-        def of(self, name, clip_id):
-            return np.stack([np.full((4, 4, 3), 7, np.uint8), np.full((4, 4, 3), 9, np.uint8)])
+    clips = pd.DataFrame({"clip_id": ["a", "b"], "set": "corpus-films", "status": ["ok", "missing"], "split": "member"})
+    frames = np.stack([np.full((4, 4, 3), 7, np.uint8), np.full((4, 4, 3), 9, np.uint8)])
+    corpus = FramesInMemory(clips, {("corpus-films", "a"): frames})
 
     prompts = pd.DataFrame({"prompt_id": ["p0", "p1", "p2", "p3"], "target": ["a", "b", "", "a"], "prompt": "x"})
     prompts = prompts.assign(status=["ok"] * 3 + ["skipped"], reason=[""] * 3 + ["no caption"])
-    table, given = first_frames(prompts, Corpus())
+    table, given = first_frames(prompts, corpus)
+    assert corpus.asked == [("corpus-films", ["a"])]
     assert list(table["status"]) == ["ok", "skipped", "skipped", "skipped"]
     assert list(table["reason"]) == ["", *["no target clip that gives the first frame"] * 2, "no caption"]
     assert list(prompts["status"])[:3] == ["ok"] * 3

@@ -1,15 +1,12 @@
 """The times of the denoising steps, read from a clock that only the networks advance."""
 
-import json
-
 import diffusers
 import pytest
 
 from first_steps import REQUESTS
-from vidmem._base.identity import hash_text
 from vidmem._models.generation import step_clock
 from vidmem._models.generation.adapter import GenerationSpec, PipelineAdapter
-from vidmem._models.generation.shard import generate_resumable, part_file
+from vidmem._models.generation.shard import generate_resumable
 from vidmem._video_paper.detection.by_steps import passes_until
 
 
@@ -33,17 +30,12 @@ def test_a_sample_has_its_part_of_the_denoising_time(timed):
     assert samples[0].times.device.startswith("CPU, ")
 
 
-def test_a_resumed_job_keeps_samples_with_and_without_times(timed, tmp_path, monkeypatch):
+def test_a_resumed_job_keeps_the_times_of_its_samples(timed, tmp_path, monkeypatch):
     first = list(generate_resumable(timed, REQUESTS[:2], tmp_path, "recipe"))
-    released = part_file(tmp_path, "recipe", REQUESTS[1])
-    guidance = json.loads(released.read_text())["guidance"]
-    digest = hash_text(json.dumps([guidance, ""], sort_keys=True))
-    released.write_text(json.dumps({"guidance": guidance, "reason": "", "sha256": digest}))
-
     monkeypatch.setattr(step_clock, "perf_counter", lambda: 0)
     resumed = list(generate_resumable(timed, REQUESTS[:2], tmp_path, "recipe"))
     assert first[0].times.seconds == [3, 6]
-    assert [sample.times for sample in resumed] == [first[0].times, None]
+    assert [sample.times for sample in resumed] == [sample.times for sample in first]
 
 
 @pytest.mark.parametrize(

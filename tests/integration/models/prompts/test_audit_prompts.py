@@ -9,7 +9,7 @@ from vidmem.errors import VidmemError
 
 
 def test_prompts_of_a_file_take_targets_of_the_corpus_only(tmp_path):
-    clips = pd.DataFrame({"clip_id": ["t", "21"], "split": ["member", "image"], "copies": [4, 1]})
+    clips = pd.DataFrame({"clip_id": ["t", "21"], "split": ["member", "image"], "copies": [4, 1], "status": "ok"})
     (tmp_path / "own.csv").write_text("prompt,target\na,t\nb,\n")
     own = prompts_of_file(tmp_path / "own.csv", clips)
     assert own[["target", "split", "copies"]].to_numpy().tolist() == [["t", "member", 4], ["", "", 0]]
@@ -34,7 +34,7 @@ def test_prompts_go_by_a_rank_where_one_is_given(captioned):
 
 
 def test_prompts_are_named_by_what_they_say(tmp_path):
-    clips = pd.DataFrame({"clip_id": ["t"], "split": ["member"], "copies": [4]})
+    clips = pd.DataFrame({"clip_id": ["t"], "split": ["member"], "copies": [4], "status": "ok"})
     (tmp_path / "p.csv").write_text("prompt,target\na cat,t\na cat,\na cat,t\n,t\n")
     first = prompts_of_file(tmp_path / "p.csv", clips)
     (tmp_path / "p.csv").write_text("prompt,target\na dog,\na cat,t\na cat,\na cat,t\n")
@@ -52,7 +52,7 @@ def test_prompts_keep_every_clip():
 
     clips = pd.DataFrame(
         {"clip_id": list("abcd"), "caption": ["x", "", "x", "y"], "split": ["member"] * 3 + ["heldout"], "copies": [1, 1, 9, 0]}
-    )
+    ).assign(status="ok")
     table = prompts_of_corpus(clips, ["member", "heldout"])
     assert dict(zip(table["target"], table["status"])) == {"c": "ok", "b": "skipped", "d": "ok"}
     assert dict(zip(table["target"], table["reason"])) == {"c": "", "b": "no caption", "d": ""}

@@ -1,5 +1,7 @@
 """vidmem.wrap: the ideal denoiser of one image, in every convention, must draw that image and score 0 for it."""
 
+from pathlib import Path
+
 import diffusers
 import numpy as np
 import pytest
@@ -21,7 +23,7 @@ pytestmark = pytest.mark.usefixtures("pixels_for_sscd")
 
 @pytest.fixture
 def pixels_for_sscd(monkeypatch):
-    monkeypatch.setattr(call, "user_weights", lambda *given: __file__)
+    monkeypatch.setattr(call, "user_weights", lambda *given: Path(__file__))
     monkeypatch.setattr(call, "load_describer", lambda *given: describe)
 
 

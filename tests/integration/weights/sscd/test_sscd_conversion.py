@@ -123,13 +123,12 @@ def test_a_converted_file_names_its_source_until_a_byte_changes(converted, tmp_p
         assert noted_hash(tmp_path / "damaged") == ""
 
 
-@pytest.mark.parametrize(("calibration", "digest"), [(1, "053203a4e454988e"), (2, "fb4902cd85d3fca8")])
-def test_the_conversion_gives_the_same_numbers_everywhere(calibration, digest):
-    """Results name a conversion by its source and calibration. If this fails, stored descriptors no longer fit: add one."""
+def test_the_conversion_gives_the_same_numbers_everywhere():
+    """Results name a conversion by its source and calibration. If this fails, stored descriptors no longer fit."""
     stream = np.random.RandomState(0)
     with torch.device("meta"):
         shapes = {name: tensor.shape for name, tensor in Sscd().state_dict().items() if tensor.ndim}
     tensors = {name: stream.randint(1, 1000, shape).astype(np.float32) / 512 for name, shape in shapes.items()}
-    graph = onnx.load_from_string(build_network(tensors, "seeded", calibration)).graph
+    graph = onnx.load_from_string(build_network(tensors, "seeded")).graph
     numbers = b"".join(constant.raw_data for constant in graph.initializer)
-    assert (len(graph.node), hashlib.sha256(numbers).hexdigest()[:16]) == (330, digest)
+    assert (len(graph.node), hashlib.sha256(numbers).hexdigest()[:16]) == (330, "fb4902cd85d3fca8")

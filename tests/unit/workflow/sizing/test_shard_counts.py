@@ -8,11 +8,11 @@ import pandas as pd
 import pytest
 from PIL import Image
 
-from completed_configs import as_stated
 from sized_audits import films, paper_audit, sized
 from vidmem._base.identity import shard_of
 from vidmem._base.store import save_table
 from vidmem._config.audit import audited_keys
+from vidmem._config.completion import as_stated
 from vidmem._config.sharding import without_sharding
 from vidmem._workflow.setup import folder_audit
 from vidmem._workflow.sizing.costs import CostModel

@@ -12,6 +12,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from ..._config.audit import Audit
+from ..._config.completion import as_stated
 from ..._config.first_look import BRIEF, COPY_FOR_FOLDERS
 from ..._config.schema import Config
 from ..._config.sharding import MINIATURE, SHARDING, sharding_of, without_sharding
@@ -93,7 +94,7 @@ def _dry_run(
     """What a dry run prints. `miniature` is the value of the variable MINIATURE."""
     # In the working folder, because paths of a configuration are relative to its file.
     file = Path(f".dry-run-{uuid.uuid4().hex}{COPY_FOR_FOLDERS if of_folders else '.json'}")
-    file.write_text(json.dumps(without_sharding(config)), encoding="utf-8")
+    file.write_text(json.dumps(as_stated(without_sharding(config))), encoding="utf-8")
     try:
         command = [python, "-m", "snakemake", "--dry-run", "--nolock", "--snakefile", snakefile, "--cores", "1"]
         command += ["--configfile", file.name, *arguments]

@@ -13,6 +13,7 @@ from matplotlib import font_manager, get_data_path
 from matplotlib.colors import to_hex
 from matplotlib.text import Text
 
+from frames_in_memory import FramesInMemory
 from vidmem._audit.report.exhibits import fonts
 from vidmem._audit.report.exhibits.best_matches import best_pairs
 from vidmem._audit.report.exhibits.detection import detection_roc, magnitude_steps
@@ -169,13 +170,10 @@ def test_magnitudes_of_one_class_are_drawn_alone():
     plt.close(figure)
 
 
-class Clips:
-    """Stands for the frames of an audit: only the clip table is read."""
-
-    clips = pd.DataFrame({
-        "set": ["corpus-c"] * 3 + ["generated-m"] * 3, "clip_id": ["film", "photograph", "old", "a", "b", "c"],
-        "split": ["member"] * 6, "count": [8, 1, 1, 8, 8, 8], "caption": "", "copies": 1, "provenance": "{}",
-    })  # fmt: skip
+CLIPS = pd.DataFrame({
+    "set": ["corpus-c"] * 3 + ["generated-m"] * 3, "clip_id": ["film", "photograph", "old", "a", "b", "c"],
+    "split": ["member"] * 6, "count": [8, 1, 1, 8, 8, 8], "caption": "", "copies": 1, "provenance": "{}",
+})  # fmt: skip
 
 
 @pytest.mark.parametrize(("still", "found"), [(True, ["photograph"]), (False, ["film"]), (None, ["film", "photograph"])])
@@ -183,7 +181,7 @@ def test_a_still_image_is_one_whatever_its_split(still, found):
     scores = pd.DataFrame({"metric": "gsscd", "clip_id": ["a", "b"], "match": ["film", "photograph"], "value": [0.9, 0.8],
                            "query_frame": 0, "reference_frame": 0, "threshold": 0.5, "view": "",
                            "verdict": True})  # fmt: skip
-    assert [pair.training for pair in best_pairs("m", scores, Clips, "c", "gsscd", 5, still)] == found
+    assert [pair.training for pair in best_pairs("m", scores, FramesInMemory(CLIPS), "c", "gsscd", 5, still)] == found
 
 
 @pytest.mark.parametrize("absent", ["", "joint"])

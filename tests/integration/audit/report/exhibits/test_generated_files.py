@@ -11,6 +11,7 @@ import pytest
 import yaml
 from snakemake.io import apply_wildcards
 
+from frames_in_memory import FramesInMemory
 from hostile_names import NAMES
 from vidmem._audit.decide.evidence import Evidence
 from vidmem._audit.decide.table import findings_from, pairs_of_scores
@@ -31,13 +32,6 @@ CLOSED = [json.dumps({"kind": "files", "file": name, "version": "v1"}) for name 
 OWN = json.dumps({"kind": "diffusers", "file": "prompts.csv", "pipeline": "P"})
 
 
-class Frames:
-    """Stand-in for the frames of an audit."""
-
-    def __init__(self, clips):
-        self.clips = clips
-
-
 def matched(provenances):
     """Clip tables and scores of a model whose n-th clip matches the n-th training clip, the first one best."""
     training = [clip_row({}, clip_id=f"t{n}", set="corpus-own", caption="a cat") for n in range(len(provenances))]
@@ -49,7 +43,7 @@ def matched(provenances):
 
 def pairs_of(provenances):
     training, made, scores = matched(provenances)
-    return best_pairs("net", scores, Frames(pd.concat([training, made])), "own", "gsscd", len(provenances))
+    return best_pairs("net", scores, FramesInMemory(pd.concat([training, made])), "own", "gsscd", len(provenances))
 
 
 def test_a_match_names_the_file_of_its_generated_clip():

@@ -7,6 +7,7 @@ import numpy as np
 import pandas as pd
 import pytest
 
+from frames_in_memory import FramesInMemory
 from vidmem._audit.report.exhibits.best_matches import Pair, match_row, shown_frames
 from vidmem._audit.report.exhibits.matches import SIDE, motion_row, motion_window, shrink_frames
 from vidmem._invmm.exhibits.scores import choose_images, sample_rows
@@ -19,24 +20,14 @@ PAIR = Pair("net", "g", "t", 3, 1, "", 0.9, "a cat", "two cats", 4, 0.5, "")
 ABOUT = {"corpus": "own", "label": "Net"}
 
 
-class Frames:
-    """Stand-in for the frames of an audit."""
-
-    def __init__(self, frames, captions=()):
-        self.frames, self.asked = frames, []
-        rows = [(*key, caption) for key, caption in zip(frames, captions)]
-        self.clips = pd.DataFrame(rows, columns=["set", "clip_id", "caption"])
-
-    def of(self, name, clip_id):
-        return self.frames[name, clip_id]
-
-    def read(self, name, clip_ids):
-        self.asked.append((name, sorted(clip_ids)))
+def in_memory(frames, captions=()):
+    rows = [(*key, caption) for key, caption in zip(frames, captions)]
+    return FramesInMemory(pd.DataFrame(rows, columns=["set", "clip_id", "caption"]), frames)
 
 
 @pytest.fixture
 def frames(stream):
-    return Frames(
+    return in_memory(
         {
             ("corpus-own", "t"): stream.integers(0, 255, (6, 16, 24, 3), np.uint8),
             ("generated-net", "g"): stream.integers(0, 255, (5, 8, 8, 3), np.uint8),
@@ -119,7 +110,7 @@ def test_images_without_samples_are_left_out_of_the_figure(tmp_path, stream):
     replays = stream.integers(0, 255, (2, 2, 3, 4, 4, 3), np.uint8)
     save_noise(tmp_path / "0.safetensors", {array_name("seen", 7, "replays"): replays})
     clips = {("corpus-own", name): stream.integers(0, 255, (3, 4, 4, 3), np.uint8) for name in ("seen", "other")}
-    frames = Frames(clips, ["a cat", "a dog"])
+    frames = in_memory(clips, ["a cat", "a dog"])
     chosen = inversions(("net", "seen", 16), ("net", "other", 0))
     (row,) = sample_rows(chosen, {"net": [tmp_path / "0.safetensors"]}, frames, {"net": "own"})
     assert frames.asked == [("corpus-own", ["other", "seen"])]

@@ -7,6 +7,7 @@ import numpy as np
 import pandas as pd
 import pytest
 
+from frames_in_memory import FramesInMemory
 from guidance_cases import INTERVAL, guidance_table, probe_rows, some_prompts
 from vidmem._audit.report.exhibits.best_matches import best_pairs
 from vidmem._audit.report.exhibits.calibration import normalisation_figure
@@ -124,7 +125,7 @@ def test_figure_5_takes_the_matches_at_the_threshold():
     scores = pd.DataFrame({"clip_id": names, "match": names, "value": values, "verdict": values >= 0.5})
     scores = scores.assign(metric="gsscd", threshold=0.5, query_frame=0, reference_frame=0, view="")
     for around, expected in ((True, [0.55, 0.48]), (False, [0.9, 0.55])):
-        pairs = best_pairs("m", scores, SimpleNamespace(clips=clips), "c", "gsscd", 2, around=around)
+        pairs = best_pairs("m", scores, FramesInMemory(clips), "c", "gsscd", 2, around=around)
         assert [pair.score for pair in pairs] == expected
 
 

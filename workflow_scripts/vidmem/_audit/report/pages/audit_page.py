@@ -12,6 +12,7 @@ import pandas as pd
 import yaml
 
 from ...._base.store import save_text, write_atomic
+from ...._config.completion import as_stated
 from ...._metrics.registry import KINDS
 from ...._records.verdict import Verdict
 from ..corpus_counts import counts_of
@@ -123,7 +124,7 @@ def write_report(run: Run, page: str, folder: str, threads: int) -> None:
         "timelines": timelines(run, matches), "counts": page_rows.clips_of_models(row_data, verdict), "training": clips,
         "chance": list(chance_of(list(verdict["models"].values()))), "level": config["interval"]["level"],
         "supplied": [name for name, model in config["models"].items() if model["kind"] == "files"],
-        "configuration": yaml.safe_dump(settings_to_send(config), sort_keys=False, allow_unicode=True),
+        "configuration": yaml.safe_dump(settings_to_send(as_stated(config)), sort_keys=False, allow_unicode=True),
         "sheets": {name: sheet and address(f"sheet-{name}.jpg", sheet) for name, sheet in sheets.items()},
         "pictures": {what: address(f"{what}.png", Path(path).read_bytes()) for what, path in pictures.items()},
     }  # fmt: skip
