@@ -1,4 +1,4 @@
-"""Decisions in the browser: several tabs, several saves, later runs, and what a page of vidmem 0.3.0 has left."""
+"""Decisions in the browser: several tabs, several saves, later runs, and what a browser has stored under one key."""
 
 import csv
 import re

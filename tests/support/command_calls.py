@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from vidmem._cli.arguments import parse
-from vidmem._cli.command import _call
+from vidmem._cli.command import snakemake_arguments
 from vidmem._cli.start import Start
 from vidmem._workflow.setup.folder_audit import run_of, write_configuration
 from vidmem._workflow.setup.folder_options import Parser, add_options
@@ -21,7 +21,7 @@ def snakemake_call(words: Sequence[str]) -> list[str]:
     """
     given = parse(words)
     with Start(given) as start:
-        call = _call(given, start)
+        call = snakemake_arguments(given, start)
         start.keep_settings()
     return call
 

@@ -120,7 +120,7 @@ def _call_snakemake(given: Namespace, call: Sequence[str], folder: RunFolder | N
 
 def _run(given: Namespace) -> int:
     with Start(given) as start:
-        call = _call(given, start)
+        call = snakemake_arguments(given, start)
         status = _call_snakemake(given, call, start.folder)
         if not status and not start.only_plans:
             start.keep_settings()
@@ -270,7 +270,12 @@ def check_cache() -> None:
         raise VidmemError("a cache of Snakemake that can be written", "none", str(folder), "export XDG_CACHE_HOME=FOLDER")
 
 
-def _call(given: Namespace, start: Start) -> list[str]:
+def snakemake_arguments(given: Namespace, start: Start) -> list[str]:
+    """The arguments of Snakemake that a command stands for.
+
+    Raises:
+        VidmemError: the command does not run the workflow, or a file that it names is missing or is none.
+    """
     command, rest, folder = given.command, given.rest, workflow_folder()
     if command in WITHOUT_SNAKEMAKE:
         raise VidmemError("a command that runs the workflow", command, "vidmem")
