@@ -48,12 +48,13 @@ def test_an_audit_that_was_made_with_patches_stays_and_answers(finished, run):
     assert dates_of_data(finished) == before
 
 
-def test_a_run_stops_before_it_repeats_samples_whose_prompts_only_have_a_new_date(finished, run):
-    (finished / "results/smoke/prompts/tiny-text.parquet").touch()
+def test_a_run_stops_before_it_repeats_costly_work_for_weights_with_a_new_date(finished, weights, run):
+    (finished / "results/weights").unlink()
+    shutil.copytree(weights, finished / "results/weights", copy_function=shutil.copyfile)
     before = dates_of_data(finished)
     ended = run(finished, *CALL, check=False, **OFF)
     assert ended.returncode == 1
-    for words in (REPEATS, "generate_clips (", "unset VIDMEM_PATCHES", "VIDMEM_REPEAT=yes"):
+    for words in (REPEATS, "describe_frames (", "unset VIDMEM_PATCHES", "VIDMEM_REPEAT=yes"):
         assert words in ended.text
     assert dates_of_data(finished) == before
 

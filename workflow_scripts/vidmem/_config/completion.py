@@ -122,10 +122,10 @@ def _name_static(config: Config) -> None:
     config["motion"]["filter"] = {"static": natural.pop("static_area")} | natural
 
 
-def as_stated(config: Config) -> Config:
+def as_stated(config: Mapping[str, Any]) -> Config:
     """A completed configuration with the keys that a user states, so that it can be completed again."""
     natural = {"static_area" if key == "static" else key: value for key, value in config["motion"]["filter"].items()}
-    return config | {"motion": config["motion"] | {"filter": natural}}
+    return {**config, "motion": config["motion"] | {"filter": natural}}
 
 
 def _without_idle_keys(config: Config) -> None:
