@@ -13,7 +13,6 @@ from trainer_folders import animated, fill, grid, pan, photograph, view
 from vidmem._audit.report.phrases import lost_seconds
 from vidmem._tools.gate.comparison import compare_verdicts
 from vidmem._tools.gate.limits import check_complete
-from vidmem.errors import VidmemError
 
 QUICK = ["--cores", "2", "--config", "descriptors={preset: sscd-distilled-160}"]
 LITTLE_MOTION = ["corpora={training: {size: [128, 128]}}", "flow={side: 128}", "controls={clips: 0, twins: 0, parts: 0}"]
@@ -64,118 +63,16 @@ def test_one_unread_file_rules_out_no_evidence_and_holds_the_gate(audited):
     assert "img/old.7z" in row["note"]
 
 
-def test_the_gate_names_a_doubt_that_a_release_could_not_have(audited):
-    now, released = (json.loads(json.dumps(audited[2])) for _ in range(2))
-    del released["models"]["sample"]["content"]["memorized"]
-    del released["models"]["sample"]["training_sources"]
-    model = now["models"]["sample"]
-    model["content"]["answer"] = "inconclusive"
-    model["coverage"]["generated"]["unsplit_sheets"] = {"n": 1, "file": "sheet.png"}
-    assert not next(check_complete(now, released))["passes"]  # releases knew that an archive was unread
-    model["coverage"]["training"]["n_unread_containers"] = 1
-    rows = [next(check_complete(now, before)) for before in (released, audited[2], None)]
-    assert [row["passes"] for row in rows] == [True, False, False]
-    assert "sheet.png" in rows[0]["note"]
-
-
-def test_the_gate_names_further_images_that_a_release_passed_over(audited):
-    now, released = (json.loads(json.dumps(audited[2])) for _ in range(2))
-    released["provenance"]["vidmem"] = "0.5.0"
-    model = now["models"]["sample"]
-    model["content"]["answer"] = "inconclusive"
-    model["read_as"]["training"].append("further_images")
-    model["coverage"]["training"]["n_read_in_part"] = 1
-    model["training"]["n_clips"] -= 1  # its first image is compared
-    assert [next(check_complete(now, before))["passes"] for before in (released, now)] == [True, False]
-
-
-def test_the_gate_names_an_array_that_a_release_ignored(audited):
-    now, released = (json.loads(json.dumps(audited[2])) for _ in range(2))
-    released["provenance"]["vidmem"] = "0.5.0"
-    model = now["models"]["sample"]
-    model["content"]["answer"] = "inconclusive"
-    assert not next(check_complete(now, released))["passes"]
-    model["coverage"]["training"] |= {"n_unread_arrays": 1, "unread": [{"file": "more.pt", "reason": "an array"}]}
-    rows = [next(check_complete(now, before)) for before in (released, audited[2], None)]
-    assert [row["passes"] for row in rows] == [True, False, False]
-    assert "more.pt" in rows[0]["note"]
-
-
-def test_the_gate_compares_with_a_verdict_that_read_the_folders_otherwise(audited):
-    now, old = (json.loads(json.dumps(audited[2])) for _ in range(2))
-    model = old["models"]["sample"]
-    assert model.pop("read_as") == {
+def test_the_verdict_names_the_conventions_of_the_folders(audited):
+    assert audited[2]["models"]["sample"]["read_as"] == {
         "training": ["archives", "every_frame", "exclude", "frames", "unread_files"],
         "generated": ["animations", "grids"],
     }
-    del model["coverage"]
-    model |= {"prompts": ["f-other"], "n_prompts": 1, "training": {"n_clips": 12, "n_compared": 12}}
-    model["content"] |= {"tries": 1, "definition": model["content"]["definition"] | {"threshold": 0.9}}
-    model["motion"] |= {"tries": 1, "share": None}
-    old["provenance"]["corpus_sha256"] = "0" * 64
-    rows = [row for row in compare_verdicts(now, old, {"margin": 0, "common": 0.9}, 0.95) if row["rule"] == "against"]
-    assert [row["kind"] for row in rows] == ["content", "motion"]
-    assert all("the older audit read the files in another way (animations, archives" in row["note"] for row in rows)
 
 
-@pytest.mark.parametrize(
-    ("mark", "unaware", "aware"),
-    [
-        *(
-            (mark, "0.2.0", "0.3.0")
-            for mark in ("joined_tars", "unread_archives", "alpha_tracks", "photographs", "size_limits")
-        ),
-        ("value_range", "0.5.0", "0.6.0"),
-        ("test_arrays", "0.5.0", "0.6.0"),
-        *((mark, "0.6.0", "0.7.0") for mark in ("named_arrays", "named_files", "array_axes", "images_beside_videos")),
-        *((mark, "0.6.0", "0.7.0") for mark in ("latent_shapes", "repeated_videos", "failed_downloads")),
-        *((mark, "0.7.0", "0.8.0") for mark in ("named_prompts", "second_forms", "input_images", "last_frames", "time_first")),
-        ("few_numbered_images", "0.3.0", "0.4.0"),
-        *((mark, "0.4.0", "0.5.0") for mark in ("embedded_images", "event_files", "named_inputs", "sheets")),
-        *((mark, "0.3.0", "0.4.0") for mark in ("episodes", "segments", "tables")),
-    ],
-)
-def test_the_gate_names_what_a_release_read_otherwise(audited, mark, unaware, aware):
+def test_the_gate_compares_samples_where_another_method_took_each_for_a_prompt(audited):
     now, old = (json.loads(json.dumps(audited[2])) for _ in range(2))
-    now["models"]["sample"]["read_as"]["training"].append(mark)
-    old["models"]["sample"]["training"] = {"n_clips": 12, "n_compared": 12}
-    del old["models"]["sample"]["coverage"]
-    old["provenance"] |= {"corpus_sha256": "0" * 64, "vidmem": unaware}
-    del old["provenance"]["corpus"], old["models"]["sample"]["content"]["memorized"]["prompts"]
-    if mark == "tables":
-        unread = [{"file": "train-0.parquet", "reason": "a table with files in it: read it with kind: parquet"}]
-        coverage = now["models"]["sample"]["coverage"] | {"sha256": "0" * 64}
-        old["models"]["sample"]["coverage"] = coverage | {"training": coverage["training"] | {"n_unread": 1, "unread": unread}}
-        old["models"]["sample"]["training"] = {"n_clips": 3, "n_compared": 2}
-    if mark in ("photographs", "few_numbered_images"):  # they were its only video
-        now["models"]["sample"]["motion"]["share"] = None
-    section = {"margin": 0, "common": 0.9}
-    rows = [row for row in compare_verdicts(now, old, section, 0.95) if row["rule"] == "against"]
-    assert all(row["passes"] and f"in another way ({mark.replace('_', ' ')})" in row["note"] for row in rows)
-    assert [row["kind"] for row in rows] == ["content", "motion"]
-    old["provenance"]["vidmem"] = aware
-    with pytest.raises(VidmemError, match="one corpus"):
-        list(compare_verdicts(now, old, section, 0.95))
-
-
-def test_the_gate_lets_a_document_be_excluded_that_a_release_ignored(audited):
-    now, old = (json.loads(json.dumps(audited[2])) for _ in range(2))
-    for verdict in (now, old):
-        verdict["models"]["sample"]["training"] = {"n_clips": 12, "n_compared": 12}
-        del verdict["models"]["sample"]["coverage"]["training"]["unread"]
-    now["models"]["sample"]["coverage"]["training"]["excluded"].append("sheet.pdf")
-    old["provenance"] |= {"corpus_sha256": "0" * 64, "vidmem": "0.4.0"}
-    del old["provenance"]["corpus"], old["models"]["sample"]["content"]["memorized"]["prompts"]
-    section = {"margin": 0, "common": 0.9}
-    assert any("excludes files that the older one ignored" in row["note"] for row in compare_verdicts(now, old, section, 0.95))
-    old["models"]["sample"]["coverage"]["sha256"] = "0" * 64
-    with pytest.raises(VidmemError, match="one corpus"):
-        list(compare_verdicts(now, old, section, 0.95))
-
-
-def test_the_gate_compares_samples_where_a_release_took_each_for_a_prompt(audited):
-    now, old = (json.loads(json.dumps(audited[2])) for _ in range(2))
-    old["provenance"]["vidmem"] = "0.6.0"
+    old["provenance"]["method"] = 6
     old["models"]["sample"]["training"] = {"n_clips": 2, "n_compared": 2}
     model = now["models"]["sample"]
     model["read_as"]["generated"].append("named_prompts")
@@ -183,7 +80,7 @@ def test_the_gate_compares_samples_where_a_release_took_each_for_a_prompt(audite
     model["content"] |= {"tries": 5, "share": 1.0}
     row = next(row for row in compare_verdicts(now, old, {"margin": 0, "common": 0.9}, 0.95) if row["rule"] == "against")
     assert (row["passes"], row["before"], row["now"]) == (True, 0.4, 0.4)
-    assert "named prompts" in row["note"]
+    assert "rates of samples are compared" in row["note"]
 
 
 def test_a_dry_run_tells_the_roles_before_its_plan(run, tmp_path):

@@ -84,7 +84,7 @@ DETECTORS = Layout(
         "draws": "Number of generations that are averaged into a score.",
         "step": "The step at which `content` and `motion` are read.",
         "made_for": "The settings of the call, such as frames, size, timesteps, guidance scale and negative prompt. Qwen-Image "
-        "also has `true_cfg_scale`.",
+        "also has `true_cfg_scale`. `time` is the first of `times`.",
         "quantities": "An entry for each detector: `joint`, `stability`, `motion_stability`, `content` and `motion`.",
         "quantities.<name>.negatives, quantities.<name>.auc": "The scores of the non-memorized prompts, and the AUC.",
         "quantities.<name>.over_frames": "How frames are combined: `max` for `content` and `motion`, and `mean` for the "

@@ -115,7 +115,8 @@ def save_detectors(path: Path | str, detectors: Sequence[Detector]) -> None:
     """Save the detectors of one model as JSON. A model without guidance has an empty list."""
     entries = {one.quantity: _entry(one) for one in detectors}
     first = detectors[0] if detectors else Detector(Path(path).stem, "", np.zeros(0), float("nan"))
-    about = {"format": FORMAT, "model": first.model, "draws": first.draws, "made_for": first.made_for, "step": 1}
+    first_time = {"time": times[0]} if (times := first.made_for.get("times")) else {}
+    about = {"format": FORMAT, "model": first.model, "draws": first.draws, "made_for": first.made_for | first_time, "step": 1}
     save_json(path, about | {"quantities": entries})
 
 
