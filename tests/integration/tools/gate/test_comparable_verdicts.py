@@ -105,11 +105,31 @@ def test_another_method_may_have_other_defaults_but_no_other_stated_threshold():
     assert notes(now, before) == ["", "measured in another way: metric, threshold, views"]
     refused(lambda: check_comparable(now, of_method(METHOD, before), 0.9), "one definition")
     before = of_method(1, verdict([]))
-    assert notes(defined(content={"metric": "gsscd", "threshold": 0.6, "false_positive_rate": 0.01}), before)
+    calibrated = defined(content={"metric": "gsscd", "threshold": 0.6, "false_positive_rate": 0.01})
+    refused(lambda: check_comparable(calibrated, before, 0.9), "content.threshold")
     refused(lambda: check_comparable(defined(content={"metric": "gsscd", "threshold": 0.6}), before, 0.9), "content.threshold")
     refused(lambda: check_comparable(defined(content={"metric": "vsscd", "threshold": 0.5}), before, 0.9), "content.metric")
     before = of_method(7, defined(motion={"metric": "cofs", "threshold": 0.5}))
     refused(lambda: check_comparable(now, before, 0.9), "motion.metric")
+
+
+@pytest.mark.parametrize("kind", ["content", "motion"])
+@pytest.mark.parametrize("weaker", [{"false_positive_rate": 0.0001}, {"samples": "every"}], ids=str)
+def test_another_method_excuses_no_weaker_audit(kind, weaker):
+    definition = {"metric": "gsscd", "threshold": 0.5, "false_positive_rate": 0.01, "samples": "any"}
+    now, before = defined(**{kind: definition | weaker}), of_method(7, defined(**{kind: definition}))
+    refused(lambda: check_comparable(now, before, 0.9), f"{kind}.{next(iter(weaker))}")
+
+
+def test_look_alikes_under_the_lower_threshold_of_another_method_hide_no_rise():
+    def scored(threshold, score):
+        made = verdict(MANY)
+        made["models"]["m"]["content"]["definition"] = {"metric": "gsscd", "threshold": threshold, "false_positive_rate": 0.01}
+        made["models"]["m"]["replayed_scores"] = {"content": dict.fromkeys(MANY, score)}
+        return made
+
+    row = rows(scored(0.7, 0.9), of_method(7, scored(0.5, 0.55))).loc["content"]
+    assert (row["before"], row["now"], row["passes"]) == (0, 15 / 40, False)
 
 
 @pytest.mark.parametrize("method", [3, METHOD])

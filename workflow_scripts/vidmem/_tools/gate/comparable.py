@@ -2,8 +2,7 @@
 
 Special cases:
     * The gate refuses if the training data, the descriptors, a stated threshold, a metric or another part of the definition
-      differs. If the method has changed, so may have the defaults. Of a definition, only stated thresholds and metrics
-      must then agree.
+      differs. If the method has changed, the way in which motion is measured may differ.
     * It refuses if less than `gate.common` of the larger audit's prompts are in both, or if the older audit fails the rule
       `missing`. It also refuses a verdict of a later version of vidmem.
     * A refusal has the exit status 1 with a configuration, and 2 between two verdicts. Between two verdicts, samples without
@@ -36,6 +35,8 @@ NO_SETTINGS = ("uncalibrated.reason", "uncalibrated.reason_code")
 """Keys of a definition that only explain it."""
 STRONGEST_METRIC = "cofs"
 """A new audit may go over to this metric of motion, but not away from it: a weaker one would let a worse model pass."""
+STATED = {"threshold", "false_positive_rate", "samples"}
+"""Keys of a definition that say how much counts as memorized, whatever the method."""
 CALIBRATED = {"threshold", "uncalibrated.n", "uncalibrated.needs"}
 """Keys of a calibrated definition that follow from the items that were read. Nobody has chosen them."""
 
@@ -126,13 +127,13 @@ def _may_differ(now: Verdict, before: Verdict, one: ModelVerdict, other: ModelVe
     """The settings of a kind in which a model of each audit may differ, although both state them."""
     unlike = _unlike_keys(one, other, kind)
     mine, theirs = unlike.get("metric", (None, None))
-    if not has_other_method(now, before):
-        return (CALIBRATED if _is_calibrated(other, kind) else set()) | ({"metric"} if mine == STRONGEST_METRIC else set())
-    is_stated = {
-        "metric": kind == "content" or theirs == STRONGEST_METRIC,
-        "threshold": "metric" not in unlike and not _is_calibrated(one, kind) and not _is_calibrated(other, kind),
-    }
-    return {key for key in unlike if not is_stated.get(key)}
+    allowed = {*CALIBRATED} if _is_calibrated(other, kind) else set()
+    if mine == STRONGEST_METRIC:
+        allowed.add("metric")
+    if kind == "motion" and has_other_method(now, before) and theirs != STRONGEST_METRIC:
+        allowed |= unlike.keys() - STATED  # the defaults of the metric, its views and its filter have changed with the method
+        allowed |= {"threshold"} if "metric" in unlike else set()
+    return allowed
 
 
 def _is_calibrated(model: ModelVerdict, kind: Kind) -> bool:

@@ -122,8 +122,9 @@ def _excused(cells: dict[str, Any], is_unchanged: bool) -> dict[str, Any]:
 def _on_equal_terms(now: Verdict, before: Verdict, mine: str, theirs: str) -> tuple[ModelVerdict, ModelVerdict]:
     """A model of each audit, with the prompts that both would flag."""
     one, other = _without_templates(now["models"][mine], _with_valid_baseline(now, before, theirs))
-    if not has_other_method(now, before):  # else the scores may have another scale, and a higher threshold would hide a rise
-        for kind in shared_kinds(one, other):
+    for kind in shared_kinds(one, other):
+        # Another method may score motion on another scale, and the higher threshold would then hide a rise.
+        if kind != "motion" or not has_other_method(now, before):
             one, other = _at_threshold_of(one, other, kind), _at_threshold_of(other, one, kind)
     if _has_calibrated_margins(one) and _has_calibrated_margins(other):
         return _with_memorized(one), _with_memorized(other)
