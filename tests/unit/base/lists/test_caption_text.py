@@ -94,6 +94,12 @@ def test_bytes_with_forbidden_characters_give_no_caption(data):
     assert why.startswith("no caption: it has the character U+")
 
 
+@pytest.mark.parametrize("stray", [b" \x96 at night", b"\xe2"])
+def test_utf8_with_a_stray_byte_is_not_taken_for_windows_1252(stray):
+    caption, reason = decode_caption("A café in Zürich".encode() + stray)
+    assert (caption, "unknown encoding" in reason) == ("", True)
+
+
 def test_line_breaks_become_newlines_and_blanks_around_go():
     assert decode_caption(b" two\r\nlines\rand one\n\n") == ("two\nlines\nand one", "")
 

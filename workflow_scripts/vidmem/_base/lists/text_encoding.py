@@ -34,5 +34,13 @@ def decode_text(data: bytes) -> tuple[str, str, str]:
     except UnicodeDecodeError:
         from charset_normalizer import from_bytes
 
-        match = from_bytes(data, cp_isolation=["cp1252"], threshold=MAX_MESS).best() if codec == "utf-8" else None
+        if codec != "utf-8" or _is_damaged_utf8(data):
+            return "", UNKNOWN, ""
+        match = from_bytes(data, cp_isolation=["cp1252"], threshold=MAX_MESS).best()
         return ("", UNKNOWN, "") if match is None else (str(match), "", GUESSED)
+
+
+def _is_damaged_utf8(data: bytes) -> bool:
+    """Whether at least half of the characters beyond ASCII are valid UTF-8. As Windows-1252, "café" would become "cafÃ©"."""
+    beyond_ascii = [character for character in data.decode(errors="replace") if not character.isascii()]
+    return 2 * beyond_ascii.count("\N{REPLACEMENT CHARACTER}") <= len(beyond_ascii)
