@@ -18,6 +18,7 @@ from vidmem._base.run_marks import MARK
 from vidmem._base.store import load_table, save_table
 from vidmem._listing.samples.listing import list_made
 from vidmem._listing.samples.reading import read_made, with_targets
+from vidmem._listing.stored_samples import stored_format
 from vidmem._run.door import RunFolder
 
 NO_RUNS = ("caches", "examples", "unfinished")
@@ -104,6 +105,7 @@ def test_the_command_in_the_refusal_finds_the_copies_among_its_samples(weights, 
     assert model["prompts"] == stored.verdict["models"]["text"]["prompts"]
     best = again.matches.query("kind == 'content'").nlargest(1, "score").iloc[0]
     assert (best["generated_id"], best["flagged"]) == ("p-film-bigbuckbunny-ed94b6f8-s0", True)
+    assert again.verdict["provenance"]["computed_by"][-1].startswith("sscd-distilled-160 at 32x32 ")  # the samples' size
     assert "bigbuckbunny" in best["training_file"]
     assert state(results) == before
 
@@ -133,6 +135,7 @@ NO_CORPUS = pd.DataFrame(columns=["split", "copies"])
 def test_the_samples_of_each_release_are_read_whole(exhibit, tmp_path):
     samples = stored_run(exhibit, tmp_path) / SAMPLES
     model = as_model(samples)
+    assert stored_format(samples) == {"size": [32, 32], "frames": 6, "fps": 12.5}
     rows, frames = zip(*read_made("text", model, with_targets(list_made("text", model), NO_CORPUS, tmp_path)))
     columns = ["clip_id", "prompt_id", "caption", "seed", "status", "pixels"]
     stored = pd.read_parquet(samples / "0.clips.parquet")

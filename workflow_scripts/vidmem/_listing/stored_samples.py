@@ -53,6 +53,20 @@ def stored_samples(name: str, path: Path | str) -> Iterator[StoredSample]:
             yield StoredSample(_item(name, row, frames), row["prompt_id"], row["target"], row["seed"], conditioning)
 
 
+def stored_format(path: Path | str) -> dict[str, Any]:
+    """The keys `size`, `frames` and `fps` with which the samples of such a folder were generated; {} if none is usable.
+
+    An audit compares small samples at their own size, so it must know that size.
+    """
+    from .._base.store import load_table
+
+    for table in sorted(Path(path).glob(TABLES)):
+        for row in load_table(table).query("status == 'ok'").head(1).to_dict("records"):
+            if size := json.loads(row["provenance"]).get("size"):
+                return {"size": size, "frames": row["count"], "fps": row["fps"]}
+    return {}
+
+
 def _item(name: str, row: Mapping[str, Any], frames: Path) -> Item:
     rate = row["fps"] if row["count"] > 1 else 0
     place = Place(str(frames), part_text(STORED, rate, row["first"], row["count"]))

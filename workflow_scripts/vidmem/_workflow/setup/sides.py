@@ -38,6 +38,7 @@ from ..._listing.folders.sequences import EVERY_FRAME
 from ..._listing.folders.tree import is_packed, matcher
 from ..._listing.list_root import PATH, root_of_list
 from ..._listing.samples.listing import as_source, is_folder
+from ..._listing.stored_samples import has_stored_samples, stored_format
 from ..._listing.trainers.name_parts import FOOTAGE_SUFFIXES
 from ...errors import VidmemError
 from .shared_arrays import Claims, claims_of, lost_arrays, names_a_part
@@ -218,7 +219,9 @@ def settle(config: Config) -> tuple[Added, list[str]]:
             added.setdefault(name, {})["sequences"] = "never"
     kept = {name: side.keys | added.get(name, {}) for name, (_, side) in sides.items()}
     for name, (corpus, side) in sides.items():
-        if side.rank == 2:
+        if side.rank == 2 and has_stored_samples(side.path):
+            added.setdefault(name, {}).update(stored_format(side.path))
+        elif side.rank == 2:
             sources = [kept[other] for other, (own, one) in sides.items() if own == corpus and one.rank == 0]
             if keys := sheet_keys(name, kept[name], sources):
                 added.setdefault(name, {}).update(keys)
