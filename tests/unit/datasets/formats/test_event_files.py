@@ -12,7 +12,7 @@ from PIL import Image
 
 from event_logs import EVENTS, GOLDEN, SCALARS, TENSORFLOW, TORCH, record_ends
 from trainer_folders import POINTER, encoded, fill, footage, listed, read_all, view
-from vidmem._datasets.formats.event_files import _images_in, list_images
+from vidmem._datasets.formats.event_files import images_in_record, list_images
 from vidmem._datasets.formats.event_messages import parse_event
 from vidmem._datasets.items.item import UNREAD
 from vidmem._datasets.items.roles import NO_FOOTAGE, REAL_BESIDE_SAMPLES
@@ -113,7 +113,7 @@ def test_equal_images_of_a_batch_have_places_of_their_own():
     event = parse_event(b"")
     event.summary.value.add(tag=b"samples").tensor.string_val.extend([encoded(PIXELS[0])] * 2)
     record = event.SerializeToString()
-    first, second = _images_in(record, 0)
+    first, second = images_in_record(record, 0)
     assert first.offset + first.size < second.offset == len(record) - second.size
 
 

@@ -138,7 +138,7 @@ def _read_on(file: BinaryIO, size: int, earlier: Logged) -> Logged:
         end = start + length + CHECKSUM_BYTES
         if length >= SCALAR_BYTES or IMAGE_START.search(record):
             try:
-                found = list(_images_in(record, start))
+                found = list(images_in_record(record, start))
             except ValueError:
                 found = []
                 has_unknown |= bool(images)
@@ -187,7 +187,7 @@ def _stated_length(header: bytes) -> int | None:
     return length if masked == stated and length <= LARGEST_RECORD else None
 
 
-def _images_in(record: bytes, offset: int) -> Iterator[LoggedImage]:
+def images_in_record(record: bytes, offset: int) -> Iterator[LoggedImage]:
     """The images of an Event that lies at an offset of its file. Raises ValueError if it is no protocol buffer."""
     event = parse_event(record)
     position = 0
