@@ -119,9 +119,12 @@ def test_so_does_a_configuration_and_the_scores_are_the_stored_ones(project, run
     del config["labels"]
     (folder / "again.yaml").write_text(yaml.safe_dump(config, sort_keys=False))
     run(folder, "--cores", "2", "--configfile", "again.yaml", "--", "results/again/verdict.json")
-    stored, again = (vidmem.load_results(path).matches.query("model == 'text'") for path in (results, folder / "results/again"))
-    columns = ["kind", "generated_id", "training_id", "score", "flagged"]
-    pd.testing.assert_frame_equal(*(table[columns].reset_index(drop=True) for table in (again, stored)), atol=1e-3)
+    stored, again = (
+        pd.read_parquet(path / "scores/generated-text.parquet").set_index(["metric", "clip_id"]).loc[["gsscd", "wofs_k"]]
+        for path in (results, folder / "results/again")
+    )
+    columns = ["match", "value", "verdict"]
+    pd.testing.assert_frame_equal(again[columns].sort_index(), stored[columns].sort_index(), atol=1e-3)
 
 
 def as_model(path):

@@ -85,7 +85,7 @@ def train_on(folder):
         (add_an_image, (), "the real data"),
         (train_on, (), "the files of the model"),
         pytest.param(str, ("--config", "seed=1"), "their settings", marks=pytest.mark.slow),
-        pytest.param(str, ("--forcerun", "list_prompts"), "the prompts", marks=pytest.mark.slow),
+        pytest.param(str, ("--forcerun", "list_prompts"), "which you have forced", marks=pytest.mark.slow),
     ],
 )
 def test_other_inputs_stop_the_run(generated, change, words, cause):

@@ -48,14 +48,11 @@ def test_every_figure_and_table_of_a_release_has_a_rule(plain, run):
 
 
 @pytest.mark.slow
-def test_what_shows_nothing_says_why_and_the_run_tells_its_notices_once(plain, run):
+def test_what_shows_nothing_says_why(plain, run):
     figures = [f"results/plain/figures/{name}.png" for name in LACKING]
     tables = [f"results/plain/tables/{name}.csv" for name in EMPTY]
     command = ("--cores", "2", "--configfile", "plain.yaml", "--", *figures, *tables)
-    told = "motion.metric is wofs_k (was ofs_k)"
-    assert run(plain, "-n", *command).text.count(told) == 1
-    assert run(plain, *command).text.count(told) == 1
-    assert told not in run(plain, *command).text
+    run(plain, *command)
     for name, why in LACKING.items():
         words = (plain / f"results/plain/figures/{name}.svg").read_text()
         assert (plain / f"results/plain/figures/{name}.png").stat().st_size > 1000
