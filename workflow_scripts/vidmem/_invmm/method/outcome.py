@@ -78,8 +78,8 @@ PROBED = ["n_shown", "n_ordinary", "own_sampler", "sampler", "sampler_is_alike"]
 
 
 def with_probes(table: pd.DataFrame, evidence: pd.DataFrame) -> pd.DataFrame:
-    """A table of images with the columns PROBED."""
-    probed = evidence[["model", "image_id", *PROBED]].astype({"model": object, "image_id": object})
+    """A table of images with the columns PROBED. In an audit without inversions, `evidence` has no columns."""
+    probed = evidence.reindex(columns=["model", "image_id", *PROBED]).astype({"model": object, "image_id": object})
     probed = probed.astype({"n_shown": "Int64", "n_ordinary": "Int64", "sampler_is_alike": "boolean"})
     return table.merge(probed, how="left", on=["model", "image_id"])
 
