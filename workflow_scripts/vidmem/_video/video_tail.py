@@ -58,6 +58,11 @@ def packet_ticks(file: File, stream: av.VideoStream, packet: av.Packet) -> int:
         index = stream.index_entries
         if 0 < stream.frames == len(index) and packet.dts == index[-1].timestamp:
             return last_sample_ticks(file, stream.id) or packet.duration or 0
+    if packet.duration and stream.container.format.name.startswith("matroska") and stream.average_rate and stream.time_base:
+        # Newer versions of FFmpeg round a frame's length up to a whole millisecond. The video would then have one frame more.
+        exact = 1 / float(stream.average_rate * stream.time_base)
+        if 1 < exact < packet.duration < exact + 1:
+            return packet.duration - 1
     return packet.duration or 0
 
 
