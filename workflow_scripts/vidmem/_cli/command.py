@@ -42,6 +42,7 @@ from ..errors import VidmemError
 from .arguments import BEFORE_TRAINING, COMMANDS, COPIES_FOUND, WITHOUT_SNAKEMAKE, is_configuration, parse
 from .arguments import CONFIGURATIONS as CONFIGURATIONS
 from .cache_command import run_cache_command
+from .example import EXAMPLE_RUN, example_configuration
 from .follow_options import check_follow, threads_of
 from .gate_command import compare_results, is_verdict, new_verdict_of, verdict_path
 from .invert_command import run_invert_command
@@ -305,7 +306,7 @@ def snakemake_arguments(given: Namespace, start: Start) -> list[str]:
     if getattr(given, "name", None):
         _link_name(given.name, Path(configurations[0]).parent)
     cores = [] if any(word.split("=")[0] in CORES or re.fullmatch(r"-[cj]\w+", word) for word in rest) else ["--cores", "all"]
-    files = configurations or [_only_audit(folder) if command in OF_AN_AUDIT else _seen(folder / "config.yaml")]
+    files = configurations or [_only_audit(folder) if command in OF_AN_AUDIT else _seen(example_configuration(folder))]
     if getattr(given, "labels", None):
         asked += _with_labels(given, Path(files[0]), start)
     for option, key in (("sources", "training_sources"), ("sample_names", "sample_names")):
@@ -402,7 +403,7 @@ def _only_audit(folder: Path) -> str:
         VidmemError: there is none, or there are several.
     """
     known = {str(path): path.parent for path in sorted(Path("results").glob("*/audit.yaml")) if not _is_alias(path.parent)}
-    known |= {_seen(folder / "config.yaml"): Path("results/default")}
+    known |= {_seen(example_configuration(folder)): EXAMPLE_RUN}
     made = [
         name for name, results in known.items() if any((results / f"{start}verdict.json").is_file() for start in ("", OUTDATED))
     ]
