@@ -24,6 +24,7 @@ from typing import Any
 from platformdirs import user_cache_dir
 
 from .._base.code_location import workflow_folder
+from .._base.json_objects import section
 from .._base.levels import SIDE_AXES, SIDE_OPTIONS, option_text
 from .._base.machine.faults import MachineError
 from .._base.machine.system import WINDOWS, as_typed, relative
@@ -42,7 +43,7 @@ from ..errors import VidmemError
 from .arguments import BEFORE_TRAINING, COMMANDS, COPIES_FOUND, WITHOUT_SNAKEMAKE, is_configuration, parse
 from .arguments import CONFIGURATIONS as CONFIGURATIONS
 from .cache_command import run_cache_command
-from .example import EXAMPLE_RUN, example_configuration
+from .example import example_configuration
 from .follow_options import check_follow, threads_of
 from .gate_command import compare_results, is_verdict, new_verdict_of, verdict_path
 from .invert_command import run_invert_command
@@ -198,9 +199,14 @@ def _stored(root: Path, command: str) -> Verdict:
 
 def _results_of(call: Sequence[str]) -> Path:
     """Folder of the results of a call of Snakemake."""
-    files = takewhile(lambda word: not word.startswith("-"), call[call.index("--configfile") + 1 :])
-    names = [read_strictly(Path(file)).get("run") for file in files] + [word[4:] for word in call if word.startswith("run=")]
-    words = [part for word in call for part in (word.split("=", 1) if word.startswith("--directory=") else [word])]
+    return _run_folder(takewhile(lambda word: not word.startswith("-"), call[call.index("--configfile") + 1 :]), call)
+
+
+def _run_folder(files: Iterable[str], options: Sequence[str]) -> Path:
+    """Folder of the run that these configurations and options of Snakemake name."""
+    names = [section(read_strictly(Path(file))).get("run") for file in files]
+    names += [word[4:] for word in options if word.startswith("run=")]
+    words = [part for word in options for part in (word.split("=", 1) if word.startswith("--directory=") else [word])]
     starts = [after for word, after in pairwise(words) if word in ("-d", "--directory")]
     return Path(*starts[-1:], "results", str(next(filter(None, reversed(names)), "default")))
 
@@ -306,7 +312,7 @@ def snakemake_arguments(given: Namespace, start: Start) -> list[str]:
     if getattr(given, "name", None):
         _link_name(given.name, Path(configurations[0]).parent)
     cores = [] if any(word.split("=")[0] in CORES or re.fullmatch(r"-[cj]\w+", word) for word in rest) else ["--cores", "all"]
-    files = configurations or [_only_audit(folder) if command in OF_AN_AUDIT else _seen(example_configuration(folder))]
+    files = configurations or [_only_audit(folder) if command in OF_AN_AUDIT else _example(folder, rest)]
     if getattr(given, "labels", None):
         asked += _with_labels(given, Path(files[0]), start)
     for option, key in (("sources", "training_sources"), ("sample_names", "sample_names")):
@@ -396,6 +402,11 @@ def _shipped(word: str, start: str) -> str:
     return _seen(own) if word.startswith(start) and not Path(word).exists() and own.exists() else word
 
 
+def _example(folder: Path, options: Sequence[str]) -> str:
+    """Configuration of the built-in example, for the run that these options of Snakemake name."""
+    return _seen(example_configuration(folder, _run_folder([], options)))
+
+
 def _only_audit(folder: Path) -> str:
     """Configuration of the only audit in ./results: of folders, or the default one.
 
@@ -403,7 +414,8 @@ def _only_audit(folder: Path) -> str:
         VidmemError: there is none, or there are several.
     """
     known = {str(path): path.parent for path in sorted(Path("results").glob("*/audit.yaml")) if not _is_alias(path.parent)}
-    known |= {_seen(example_configuration(folder)): EXAMPLE_RUN}
+    example = _example(folder, [])
+    known[example] = _run_folder([example], [])
     made = [
         name for name, results in known.items() if any((results / f"{start}verdict.json").is_file() for start in ("", OUTDATED))
     ]

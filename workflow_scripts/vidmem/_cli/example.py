@@ -6,12 +6,10 @@ from pathlib import Path
 
 from .._base.json_objects import read_object
 
-EXAMPLE_RUN = Path("results/default")
-"""Folder of the example's results."""
 _OF_A_CLONE = ("config.yaml", "Snakefile", "workflow_scripts/vidmem")
 
 
-def example_configuration(home: Path) -> Path:
+def example_configuration(home: Path, results: Path) -> Path:
     """The configuration of the built-in example.
 
     In a clone it is the clone's, which `snakemake` reads there. The installed copy has its models at other paths, so the
@@ -19,12 +17,13 @@ def example_configuration(home: Path) -> Path:
 
     Args:
         home: the folder of the command's own Snakefile.
+        results: the folder of the run, `results/NAME` below Snakemake's working folder. It need not exist.
     """
     is_in_clone = all(Path(name).exists() for name in _OF_A_CLONE)
-    return (Path.cwd() if is_in_clone and not _has_models_of(home) else home) / "config.yaml"
+    return (Path.cwd() if is_in_clone and not _has_models_of(home, results) else home) / "config.yaml"
 
 
-def _has_models_of(home: Path) -> bool:
-    """Whether the example's stored run took its models from the copy of the workflow in this folder."""
-    paths = (read_object(record).get("path", "") for record in EXAMPLE_RUN.glob("models/*.json"))
-    return any(Path(path).resolve().is_relative_to((home / "reference_models").resolve()) for path in paths)
+def _has_models_of(home: Path, results: Path) -> bool:
+    """Whether a stored run took its models from a copy of the workflow. Its records state paths from the working folder."""
+    paths = (results.parents[1] / read_object(record).get("path", "") for record in results.glob("models/*.json"))
+    return any(path.resolve().is_relative_to((home / "reference_models").resolve()) for path in paths)
