@@ -21,6 +21,8 @@ DETAIL_SIGMAS = (0.9, 3.5)
 """Detail is the difference of two Gaussian blurs with these standard deviations, in pixels of the grid."""
 NEIGHBOURHOOD_SIDE = 9
 """Side of the square around a pixel over which a local distance is averaged, in pixels of the grid."""
+HALF_GRID_NEIGHBOURHOOD = (NEIGHBOURHOOD_SIDE + 1) // 2
+"""Side of a neighbourhood in videos, which are compared at every other pixel of the grid."""
 FLAT_LEVELS = 1.5
 """Amplitude in grey levels below which detail is taken for compression noise or grain."""
 SHARPNESS_SIZE = (128, 128)

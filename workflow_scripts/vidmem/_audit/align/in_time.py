@@ -93,8 +93,13 @@ def _gains(correlations: np.ndarray) -> np.ndarray:
     """What each pair of frames adds to a path. It is positive if they correlate well, and nearly best within their row."""
     # The frames of one shot all correlate highly. The logarithm tells them apart.
     closeness = -np.log(1 - np.minimum(correlations, 1) + NOISE_DISTANCE)
-    nearly_best = closeness.max(axis=1, keepdims=True) - LOG_DISTANCE_MARGIN
-    return closeness - np.maximum(nearly_best, -np.log(1 - MIN_THUMBNAIL_CORRELATION))
+    best = closeness.max(axis=1)
+    if closeness.shape[1] >= MIN_SEGMENT_FRAMES:
+        # Where the sample runs on beyond an end of the source, that end is the best of each row, though it fits ever worse.
+        # These rows are held to the row that really shows it, or a slow path would stretch the source over them.
+        for end in (0, -1):
+            best = np.where(closeness[:, end] == best, closeness[:, end].max(), best)
+    return closeness - np.maximum(best[:, None] - LOG_DISTANCE_MARGIN, -np.log(1 - MIN_THUMBNAIL_CORRELATION))
 
 
 def _best_path(gains: np.ndarray, correlations: np.ndarray, step: float, direction: int) -> Path:

@@ -79,7 +79,7 @@ class FrameMatch(NamedTuple):
     Attributes:
         correlation: of their changes, where both move, in the weakest half of the segment; -1..1.
         unshared: fraction of the movement that they do not share, at the place where it is largest; 0..2.
-            It is 0 if graphics cover a part of one video, because their edges would decide it.
+            Places beside graphics that only one video has are left out, because their edges would decide it.
         displacement: root mean square of the local shifts that remain between their moving parts, in pixels of the grid.
         differing: fraction of the pixels at which a pair of frames differs, whether it moves there or not.
         levels: standard deviation over time, in grey levels, at the place where both move most.
@@ -157,8 +157,8 @@ def match_frames(
     variances = shared_variances(drawn, shown)
     mismatches = [mismatch_of_details(pair, inside) for pair in zip(drawn * is_uncovered, registered * is_uncovered)]
     return FrameMatch(
-        correlation=_weakest_correlation(changes, source_changes, variances),
-        unshared=_unshared_movement(changes, source_changes) if is_uncovered.all() else 0.0,
+        correlation=weakest_correlation(changes, source_changes, variances),
+        unshared=_unshared_movement(changes, source_changes, is_uncovered),
         displacement=_displacement(drawn, registered, is_uncovered),
         differing=float(np.mean([distances(*pair) > MIN_DIFFERING_DISTANCE for pair in zip(drawn, registered)])),
         levels=math.sqrt(variances.max()),
@@ -174,7 +174,7 @@ def rough_correlation(sample: Frames, source: Frames, second: float, fps: float)
         return 0.0
     drawn = sample.details[rows]
     shown = source.details[columns]
-    return _weakest_correlation(_changes(drawn, line, fps), _changes(shown, line, fps), shared_variances(drawn, shown))
+    return weakest_correlation(_changes(drawn, line, fps), _changes(shown, line, fps), shared_variances(drawn, shown))
 
 
 def correlations_of(sample: np.ndarray, source: np.ndarray) -> np.ndarray:
@@ -244,7 +244,7 @@ def _changes(frames: np.ndarray, line: Line, fps: float) -> np.ndarray:
     return frames[lag:] - frames[:-lag]
 
 
-def _weakest_correlation(own: np.ndarray, other: np.ndarray, weights: np.ndarray) -> float:
+def weakest_correlation(own: np.ndarray, other: np.ndarray, weights: np.ndarray | float) -> float:
     """The weighted correlation of paired changes: the least of the first half, the second, and the outer two quarters."""
     terms = np.stack([(product * weights).sum(axis=(1, 2)) for product in (own * other, own**2, other**2)], dtype=float)
     half = len(own) // 2
@@ -254,14 +254,16 @@ def _weakest_correlation(own: np.ndarray, other: np.ndarray, weights: np.ndarray
     return float((halves[:, 0] / np.sqrt(halves[:, 1] * halves[:, 2] + 1e-6)).min())
 
 
-def _unshared_movement(own: np.ndarray, other: np.ndarray) -> float:
+def _unshared_movement(own: np.ndarray, other: np.ndarray, mask: np.ndarray) -> float:
     """FrameMatch.unshared of paired changes, float32 [n, h, w]. A ticker in both videos does not vouch for the lips above it.
 
     Only the weaker of two movements can be shared, so a place that is still in one video costs nothing.
+    A place counts if it lies wholly within the mask, bool [h, w].
     """
     shared, *energies = (local_mean(product.mean(axis=0), PLACE_SIDE) for product in (own * other, own**2, other**2))
     weaker = np.minimum(*energies)
-    return float(((weaker - shared) / (weaker + NOISE_CHANGE_LEVELS**2)).max())
+    counts = cv2.erode(mask.astype(np.uint8), np.ones((PLACE_SIDE, PLACE_SIDE), np.uint8))
+    return float((counts * (weaker - shared) / (weaker + NOISE_CHANGE_LEVELS**2)).max())
 
 
 def _displacement(sample: np.ndarray, source: np.ndarray, mask: np.ndarray) -> float:

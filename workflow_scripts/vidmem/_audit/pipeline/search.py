@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import fields, replace
+from dataclasses import replace
 from functools import partial
 from itertools import chain
 from typing import NamedTuple
@@ -30,12 +30,11 @@ from ..search.matches import COLUMNS
 from ..search.motion_search import search_motion_set
 from ..search.places import MIN_EMBEDDED_SCORE, Place, Seed, places_of
 from ..search.refining import coarse_segment, refine
-from ..search.segments import Segment, joined_segments
+from ..search.segments import SEGMENT_TYPES, Segment, joined_segments
 from ..verify.grades import LEFT_OUT
 from .extract import full_flow
 from .records import Corpus, Matches, Queries, Settings
 
-SEGMENT_TYPES = {one.name: str(one.type) for one in fields(Segment) if one.name != "boxes"}
 NO_MATCHES = pd.DataFrame(columns=COLUMNS)
 MIN_CANDIDATES = 5
 """The number of training videos whose matches with a sample are refined, however short the sample is."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field, fields, replace
 
 MAX_JOINED_GAP_S = 0.5
 """Seconds by which a segment may miss the continuation of another, in either video, and still be joined with it."""
@@ -43,6 +43,10 @@ class Segment:
     def holds(self, sample_frame: int) -> bool:
         """Whether a frame of the sample lies within the segment."""
         return self.query_first <= sample_frame < self.query_first + self.frames
+
+
+SEGMENT_TYPES = {one.name: str(one.type) for one in fields(Segment) if one.name != "boxes"}
+"""The columns of a table of segments, with their types."""
 
 
 def with_better_score(segment: Segment, other: Segment) -> Segment:

@@ -1,6 +1,7 @@
 """Measure whether the same things happen in two registered videos. See `shared_change`.
 
 A *change* is the difference of two frames of one video. The static scene cancels in it, so another take does not match.
+Under a moving camera it does not cancel, which `share_without_camera` makes up for.
 """
 
 from __future__ import annotations
@@ -11,18 +12,21 @@ from typing import NamedTuple
 
 import numpy as np
 
-from ..align.images import NEIGHBOURHOOD_SIDE, local_mean
+from ..align.camera import own_changes
+from ..align.images import HALF_GRID_NEIGHBOURHOOD, local_mean
 from ..align.in_time import PATH_SPEEDS, lines_at_speed
-from ..align.movement import LAG_S, MIN_LAGS_PER_VIDEO, SEGMENT_S, WHOLE_SEGMENT_WEIGHT
+from ..align.movement import LAG_S, MIN_LAGS_PER_VIDEO, SEGMENT_S, WHOLE_SEGMENT_WEIGHT, weakest_correlation
 
-HALF_GRID_NEIGHBOURHOOD = math.ceil(NEIGHBOURHOOD_SIDE / 2)
-"""Side of a neighbourhood in videos, which are compared at every other pixel of the grid."""
 DAMPED_LEVELS = 8.0
 """Changes of more grey levels than this all weigh about the same. Otherwise one limb of high contrast would decide."""
 OTHER_SPEED_COST = 0.15
 """Subtracted from the score at a speed other than 1, and again backwards. Each is another chance for a different take."""
 MISSING_OVERLAP_COST = 1.5
 """Subtracted in proportion to the part of a segment that lies outside a video. Such offsets are further chances, too."""
+MIN_CAMERA_SHARE = 0.5
+"""The camera moves if its motion explains this fraction of the energy of a video's changes."""
+MOVER_SIDE = 3
+"""Side of the squares over which the energy of the remaining changes is averaged, to weigh them. A small figure fills one."""
 
 
 class Change(NamedTuple):
@@ -32,12 +36,15 @@ class Change(NamedTuple):
         score: 0 for unrelated changes, 1 for equal ones over SEGMENT_S.
         rows, columns: its frames in the sample and in the source, int [n]. They are empty if no score is positive.
         ceiling: the score of equal videos of this length, 0..1.
+        lag, source_lag: the change at such a frame is its difference from the one that comes so many frames later.
     """
 
     score: float
     rows: np.ndarray
     columns: np.ndarray
     ceiling: float = 1.0
+    lag: int = 1
+    source_lag: int = 1
 
 
 class _Segments(NamedTuple):
@@ -98,18 +105,45 @@ def shared_change(sample: np.ndarray, source: np.ndarray, correlations: np.ndarr
         index = scores.argmax()
         if scores[index] > best.score:
             rows = segments.first[index] + np.arange(2 * segments.half[index])
-            best = Change(float(scores[index]), rows, segments.columns[segments.line[index], rows], ceiling)
+            columns = segments.columns[segments.line[index], rows]
+            best = Change(float(scores[index]), rows, columns, ceiling, lag, source_lag)
         if best.score >= 1 - OTHER_SPEED_COST:  # no other speed can score more
             break
     return best
 
 
+def share_without_camera(change: Change, sample: np.ndarray, source: np.ndarray, inside: np.ndarray) -> float:
+    """The fraction of the correlation of a segment's changes that remains once the camera's motion is taken out, 0..1.
+
+    It is 1 unless the camera makes most of the change in both videos. Otherwise the fit has only followed a large subject.
+
+    Args:
+        sample, source: the frames in which shared_change has found the segment.
+        inside: the pixels that both videos have, bool [h, w].
+    """
+    plain = []
+    own = []
+    for frames, numbers, lag in ((source, change.columns, change.source_lag), (sample, change.rows, change.lag)):
+        before, after = frames[numbers], frames[numbers + lag]
+        plain.append(after - before)
+        own.append(own_changes(before, after, inside))
+        if np.square(own[-1]).sum() > (1 - MIN_CAMERA_SHARE) * np.square(plain[-1]).sum():
+            return 1.0
+    # A small figure must outweigh what the fit leaves of the scene, which is faint, but shared by any two runs.
+    weights = np.stack([local_mean(energy, MOVER_SIDE) for energy in np.square(own).sum(axis=0)])
+    with_camera = weakest_correlation(_damped(plain[0]), _damped(plain[1]), 1.0)
+    without_camera = weakest_correlation(_damped(own[0]), _damped(own[1]), weights)
+    return float(np.clip(without_camera / max(with_camera, 1e-6), 0, 1))
+
+
 def _changes(frames: np.ndarray, lag: int) -> np.ndarray:
     """Damped differences of frames that lie `lag` apart: float32 [n, h, w] to [n - lag, h * w]."""
-    differences = frames[lag:] - frames[:-lag]
+    return _damped(frames[lag:] - frames[:-lag]).reshape(len(frames) - lag, -1)
+
+
+def _damped(differences: np.ndarray) -> np.ndarray:
     energies = np.stack([local_mean(squares, HALF_GRID_NEIGHBOURHOOD) for squares in np.square(differences)])
-    damped = differences / np.sqrt(energies + DAMPED_LEVELS**2)
-    return damped.reshape(len(damped), -1)
+    return differences / np.sqrt(energies + DAMPED_LEVELS**2)
 
 
 def _segments(sample_length: int, source_length: int, wanted_length: int, speed: float, step: float) -> _Segments:

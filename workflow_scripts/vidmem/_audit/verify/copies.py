@@ -23,11 +23,11 @@ from typing import NamedTuple
 from ..align.keypoints import MIN_INLIERS
 from ..align.mismatch import MAX_CLOSE_MISMATCH
 from ..align.movement import FrameMatch
-from .agreement import Agreement, agreement_of
+from .agreement import MIN_CHANGE_EVIDENCE, Agreement, agreement_of
 from .layout import LayoutMatcher
 from .next_take import compare_with_takes, has_same_frames
 from .pairs import Pair
-from .pose import shares_only_pose
+from .pose import has_backdrop, shares_only_pose
 from .rivals import Rival, RivalComparison, compare_with_rivals, count_template_items
 
 FrameComparer = Callable[[Pair, float], FrameMatch]
@@ -80,7 +80,8 @@ def judge_pair(
     # The files show movements that are too small or too brief for the sampled frames.
     if agreement.holds and not pair.change and not (pair.are_videos and compare_frames(pair).moves):
         return _finding(compare_with_rivals(pair, score, agreement, rivals, other_moments, layouts), pair.mismatch)
-    if (agreement.holds and pair.change) or (pair.are_videos and has_same_frames(compare_frames(pair))):
+    has_same_events = agreement.holds and pair.change and _agrees_in_events(pair)
+    if has_same_events or (pair.are_videos and has_same_frames(compare_frames(pair))):
         comparison = compare_with_takes(pair, score, rivals, other_moments, compare_frames)
         mismatch = math.nan if comparison.has_close_take else _mismatch_of_videos(pair, compare_frames(pair))
         return _finding(comparison, mismatch)
@@ -109,8 +110,16 @@ def _mismatch_of_videos(pair: Pair, frames: FrameMatch) -> float:
     return pair.mismatch if pair.evidence == 1 else max(pair.mismatch, MAX_CLOSE_MISMATCH)
 
 
+def _agrees_in_events(pair: Pair) -> bool:
+    """Whether two moving videos that agree share more than the motion of the camera, as over a level or a turntable."""
+    if pair.evidence == 1:
+        return True  # their sampled frames are equal
+    is_common_pose = has_backdrop(pair.overlay) and shares_only_pose(pair.overlay)
+    return not is_common_pose and pair.evidence_without_camera >= MIN_CHANGE_EVIDENCE
+
+
 def _is_common_pose(pair: Pair) -> bool:
-    """Whether a pair may be two subjects in one pose. Two videos can pass for that only in one scene without movement."""
+    """Whether a still pair may be two subjects in one pose. Two videos can pass for that only in one scene."""
     if pair.are_videos and (not pair.overlay.shows_one_scene or pair.change):
         return False
     # An image falls between the sampled frames of a video, so its fine detail differs. Keypoints take its place.

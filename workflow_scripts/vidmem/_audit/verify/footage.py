@@ -2,18 +2,19 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Collection, Iterator
 from contextlib import contextmanager, suppress
 from typing import NamedTuple
 
-import numpy as np
 import pandas as pd
 
 from ..._datasets.recording import Recording, Recordings
 from ...errors import ClipError, VidmemError
-from ..align.in_time import SURE_CORRELATION
+from ..search.segments import SEGMENT_TYPES, Segment
 from .candidates import Match
 from .moments import SAMPLE_REACH_S, SOURCE_REACH_S, Moment
+from .parts import part_of
 from .rivals import COMPARED_ITEMS
 
 MAX_HELD_SPANS = 3 * COMPARED_ITEMS
@@ -34,7 +35,7 @@ class Footage:
     """The frames of some queries and of the training items. Reading raises ClipError or VidmemError if a file is lost.
 
     Args:
-        segments: those of these queries, which say where one plays its source backwards; None for windows.
+        segments: those of these queries, which say where one has several parts; None for windows.
 
     Attributes:
         failed_reads: how many moments could not be read so far.
@@ -45,7 +46,7 @@ class Footage:
         self._fetch = {"query": queries, "reference": corpus}
         self._recordings: dict[str, dict[str, Recording]] = {"query": {}, "reference": {}}
         self._held: dict[tuple, Moment] = {}
-        self._segments = _segments_of_reversed_pairs(segments)
+        self._segments = _aligned_segments(segments)
 
     def prefetch(self, matches: Collection[Match]) -> None:
         """Look up the recordings of many matches at once, because each look-up lists a streamed corpus."""
@@ -69,19 +70,17 @@ class Footage:
         return Position("reference", match["reference"], int(match["reference_frame"]))
 
     def sample_position(self, match: Match) -> Position:
-        """Where a match lies in its sample, and in which direction the sample plays the source there."""
-        position = Position("query", match["query"], int(match["query_frame"]))
-        segments = self._segments.get((match["query"], match["reference"]), [])
-        for segment in segments:
-            frames = range(segment["query_first"], segment["query_first"] + segment["frames"])
-            if position.frame not in frames:
-                continue
-            # Any movement resembles another for a moment. So fewer frames are compared only if the sample surely turns.
-            opposite = [other for other in segments if other["speed"] * segment["speed"] < 0]
-            if any(other["fit"] >= SURE_CORRELATION for other in opposite):
-                position = position._replace(within=frames)
-            return position._replace(direction=int(np.sign(segment["speed"])))
-        return position
+        """Where a match lies in its sample, with the part of the sample that it concerns."""
+        name, frame = match["query"], int(match["query_frame"])
+        part = part_of(frame, match["reference"], self._segments.get(name, []), self._frames_left)
+        return Position("query", name, frame, *part)
+
+    def _frames_left(self, segment: Segment) -> float:
+        """How many frames of its source remain after a segment; infinite if that file is lost."""
+        with suppress(VidmemError, ClipError):
+            sample, source = self.recording("query", segment.query), self.recording("reference", segment.reference)
+            return source.frames - segment.reference_first - segment.frames * segment.speed * source.fps / (sample.fps or 1)
+        return math.inf
 
     def moment(self, position: Position) -> Moment:
         """Read a frame with the seconds around it."""
@@ -110,9 +109,9 @@ class Footage:
             raise
 
 
-def _segments_of_reversed_pairs(segments: pd.DataFrame | None) -> dict[tuple, list[dict]]:
-    """(query, reference) -> all aligned segments of that pair, if one of them runs backwards."""
+def _aligned_segments(segments: pd.DataFrame | None) -> dict[str, list[Segment]]:
+    """Query -> its aligned segments."""
     if segments is None or "fit" not in segments:
         return {}
-    aligned = segments[segments["fit"] > 0].groupby(["query", "reference"])
-    return {names: rows.to_dict("records") for names, rows in aligned if (rows["speed"] < 0).any()}
+    aligned = segments.loc[segments["fit"] > 0, list(SEGMENT_TYPES)].groupby("query")
+    return {name: [Segment(**row) for row in rows.to_dict("records")] for name, rows in aligned}

@@ -7,12 +7,12 @@ from typing import NamedTuple
 
 import numpy as np
 
-from ..align.images import DETAIL_SIGMAS, distances
+from ..align.images import DETAIL_SIGMAS, HALF_GRID_NEIGHBOURHOOD, distances
 from ..align.in_space import overlay
 from ..align.mismatch import mismatch_of
 from ..align.movement import MIN_CHANGE_FRAMES, MIN_MOVING_LEVELS, Frames, correlations_of
 from ..align.overlays import EQUAL_CORRELATION, MIN_DIFFERING_DISTANCE, Overlay
-from .changes import HALF_GRID_NEIGHBOURHOOD, OTHER_SPEED_COST, Change, shared_change
+from .changes import OTHER_SPEED_COST, Change, share_without_camera, shared_change
 from .colours import is_recoloured_drawing
 from .moments import Moment, band_pass, on_grid
 
@@ -149,6 +149,14 @@ class Pair:
         return score * (1 - self._static_differing(self.change))
 
     @property
+    def evidence_without_camera(self) -> float:
+        """The part of the evidence that does not come from the motion of the camera."""
+        if not self.change or not self.explained:
+            return self.evidence
+        shots = self._shots
+        return self.evidence * share_without_camera(self.change, shots.sample_coarse, shots.source_coarse, self.inside)
+
+    @property
     def change_evidence(self) -> float:
         """The evidence of two moving videos of one scene; 0 for any other pair."""
         moves = self.are_videos and self.overlay.shows_one_scene and self.change
@@ -164,9 +172,13 @@ class Pair:
             Frames(shots.source_numbers[forwards] / self.source.recording.fps, shots.source_fine[forwards]),
         )
 
-    def compares(self, frame: int) -> bool:
-        """Whether a frame of the sample lies in the segment of the `change`."""
-        return bool(self.change and frame in self._shots.sample_numbers[self.change.rows])
+    @property
+    def explained(self) -> range:
+        """The frames of the sample that lie in the segment of the `change`; none without one."""
+        if not self.change or not len(self.change.rows):
+            return range(0)
+        first, last = self._shots.sample_numbers[self.change.rows[[0, -1]]]
+        return range(first, last + self.change.lag + 1)
 
     @cached_property
     def mismatch(self) -> float:

@@ -50,7 +50,7 @@ MIN_FINE_CORRELATION = 0.95
 
 def shares_only_pose(pair: Overlay) -> bool:
     """Whether two registered images agree no better than different subjects in one pose do."""
-    if is_close(pair) or not (_has_backdrop(pair) or _mirror_explains(pair)):
+    if is_close(pair) or not (has_backdrop(pair) or _mirror_explains(pair)):
         return False
     if is_drawing(pair.source):
         return True  # the icons of one family are put together from identical parts
@@ -80,7 +80,7 @@ def _mirror_explains(pair: Overlay) -> bool:
     return could_be_source and 1 - pair.correlation >= MAX_DISTANCE_RATIO * (1 - mirrored)
 
 
-def _has_backdrop(pair: Overlay) -> bool:
+def has_backdrop(pair: Overlay) -> bool:
     """Whether the subjects stand before a plain backdrop. Their outline is then most of what is compared."""
     return (_backdrop_share(pair.sample) + _backdrop_share(pair.source)) / 2 >= MIN_BACKDROP_SHARE
 

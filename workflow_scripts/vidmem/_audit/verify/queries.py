@@ -116,7 +116,8 @@ def _rows_of_parts(query: Query, verifier: Verifier, relations: Relations) -> li
     beside_templates = []
     for match in filter(query.is_worth_testing, query.matches):
         margin = PART_MARGIN_S * verifier.footage.query_fps(query.name)
-        earlier = [row for row in tested if _is_same_part(query, match, row, margin)]
+        part = verifier.footage.sample_position(match).within
+        earlier = [row for row in tested if _is_same_part(query, match, row, margin, part)]
         if any(row["verified"] for row in earlier):
             continue
         templates = [row for row in earlier if row["shared"]]
@@ -176,10 +177,18 @@ def verify_halves(name: str, verifier: Verifier) -> list[dict]:
     return [columns | {"query": name, "reference": name, "score": math.nan, "role": OTHER_MOMENT, "tested": True}]
 
 
-def _is_same_part(query: Query, match: Match, other: Match, margin: float) -> bool:
-    """Whether a match lies within `margin` frames of another's segment. A match without a segment stands for all the query."""
+def _is_same_part(query: Query, match: Match, other: Match, margin: float, part: range | None = None) -> bool:
+    """Whether a match lies within `margin` frames of another's segment. A match without a segment stands for all the query.
+
+    Args:
+        part: the frames that the match is known to concern; see part_of. Most of them must then lie in that segment.
+    """
     first = other.get("query_first", math.nan)
-    if query.is_real or pd.isna(first) or other["frames"] == 1:
+    if query.is_real or pd.isna(first):
+        return True
+    if part:
+        return 2 * sum(first <= frame < first + other["frames"] for frame in part) > len(part)
+    if other["frames"] == 1:
         return True
     return first - margin <= match["query_frame"] < first + other["frames"] + margin
 

@@ -97,10 +97,20 @@ class Verifier:
             yield Rival(rival["reference"], rival["score"], read, rival.get("is_version", False), read_pair)
 
     def _rival_pair(self, match: Match, rival: Match) -> Pair:
-        """A rival at its own matching frames and in its own direction, unless these concern other seconds of the sample."""
-        if self._pair(match).compares(rival["query_frame"]):
-            return self._pair(rival)
-        return self._pair(rival | {"query_frame": match["query_frame"]})
+        """A rival in the seconds of the sample that the match explains. It keeps its own direction.
+
+        It begins from its own matching frames, unless these concern other seconds.
+        """
+        pair = self._pair(match)
+        frame = rival["query_frame"] if rival["query_frame"] in pair.explained else match["query_frame"]
+        sample = self.footage.sample_position(rival | {"query_frame": frame})
+        sample = sample._replace(within=self.footage.sample_position(match).within)
+        source = self.footage.source_position(rival)
+        take = self._pair_at(sample, source)
+        if pair.explained and 2 * len(set(take.explained) & set(pair.explained)) < len(take.explained):
+            middle = pair.explained[len(pair.explained) // 2]
+            return self._pair_at(sample._replace(frame=middle, within=pair.explained), source)
+        return take
 
     def _other_moments(self, match: Match) -> Iterator[Rival]:
         """The moments of the source that resemble the matching one most: single frames, or seconds if the pair moves."""
