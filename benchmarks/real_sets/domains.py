@@ -20,11 +20,13 @@ DOMAINS = {
     "pushups": "repetitions of a push-up",
     "signers": "sign language in one studio",
     "cctv": "fights before surveillance cameras",
+    "platformer": "levels of a scrolling game",
+    "turntables": "cars and chairs that turn on white",
     "actors": "*test:* sentences of Javanese actors",
     "gestures": "*test:* repetitions of hand gestures",
 }
 """The rows of the table: each set with its title."""
-SEPARATE_TRAITS = {"other-take": "other takes", "new-person": "new people"}
+SEPARATE_TRAITS = {"other-place": "other places", "other-take": "other takes", "new-person": "new people"}
 """Unseen items that are counted on their own."""
 HEADER = (
     "domain",

@@ -2,6 +2,7 @@
 
 import io
 import json
+import re
 import shutil
 import subprocess
 from dataclasses import asdict, replace
@@ -304,12 +305,24 @@ def test_both_digits_move_and_a_planted_copy_moves_alike(tmp_path, entries, onli
     assert np.abs(planted - original).mean() < np.abs(unseen - original).mean() / 2
 
 
+def trimmed_frames(entry: Entry) -> range:
+    return range(*map(int, re.search(r"trim=start_frame=(\d+):end_frame=(\d+)", entry.cut).groups()))
+
+
 @pytest.mark.parametrize("name", DOMAINS)
 def test_a_planted_copy_is_cut_from_its_source_and_an_unseen_item_from_none(name):
     listed = read_manifest(MANIFESTS / f"{name}.csv")
-    sources = {entry.path: entry.name for entry in listed if not entry.is_sample}
-    samples = [entry for entry in listed if entry.is_sample and entry.trait != "duplicate"]
-    assert [sources.get(sample.path, "") for sample in samples] == [sample.source for sample in samples]
+    sources = {(entry.repository, entry.path): entry for entry in listed if not entry.is_sample}
+    for sample in (entry for entry in listed if entry.is_sample):
+        source = sources.get((sample.repository, sample.path))
+        if sample.trait == "other-place":
+            assert set(trimmed_frames(sample)).isdisjoint(trimmed_frames(source))
+        elif sample.trait in ("3dim", "visionnerf"):
+            assert source is None
+            (render,) = (entry for entry in sources.values() if entry.name == sample.source)
+            assert Path(render.path).name == Path(sample.path).name.replace("_hyp", "_tgt")
+        elif sample.trait != "duplicate":
+            assert (source.name if source else "") == sample.source
 
 
 def test_a_domain_is_counted_in_two_audits_without_its_duplicate(tmp_path, entries, online, monkeypatch, capsys):
