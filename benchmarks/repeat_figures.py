@@ -13,7 +13,7 @@ sys.path.insert(0, str(ROOT / "workflow_scripts"))
 
 import pandas as pd
 
-from real_sets.auditing import audits_of, read_answer, read_matches, run_audit
+from real_sets.auditing import audits_of, read_answer, read_matches, run_audit, run_gate
 from real_sets.building import build_set
 from real_sets.deriving import Input, derivation_of, inputs_of, needed_files
 from real_sets.domains import DOMAINS, domain_table
@@ -107,6 +107,7 @@ def measure(name: str, entries: Sequence[Input], options: argparse.Namespace) ->
         if name in DOMAINS:
             training_items = sum(not file.is_sample for file in files)
             samples = samples.assign(audit=audit, answer=read_answer(audit, options.work), training_items=training_items)
+            samples["gate"] = run_gate(f"{name}-innocent", audit, options.work)
         scored.append(samples)
     if not scored:
         raise VidmemError("training files and samples", "too few for an audit", name, "see the missing files above")

@@ -1,4 +1,4 @@
-"""Audit a set with `vidmem audit`, as a user does, by the library of this clone."""
+"""Audit a set with `vidmem audit` and `vidmem gate`, as a user does, by the library of this clone."""
 
 import json
 import os
@@ -23,6 +23,8 @@ BY_SUBJECT = ("subjects",)
 """Sets that hold the data of several users. The first word of a file's name is its subject."""
 BY_TRAIT = ("ucf-large",)
 """Sets with an audit for each trait. Training files without a trait are in all of them."""
+GATE_RESULTS = {0: "passes", 1: "fails"}
+"""What the exit status of `vidmem gate` means."""
 
 
 def audits_of(name: str, entries: Sequence[Input]) -> dict[str, list[Input]]:
@@ -47,6 +49,10 @@ def audits_of(name: str, entries: Sequence[Input]) -> dict[str, list[Input]]:
     return {audit: files for audit, files in audits.items() if {entry.is_sample for entry in files} == {True, False}}
 
 
+def library_environment() -> dict[str, str]:
+    return {**os.environ, "PYTHONPATH": str(LIBRARY)}
+
+
 def run_audit(name: str, entries: Sequence[Input], data: Path, work: Path, options: Sequence[str]) -> None:
     """Audit these files of the sets in data, and no others, into work/results/name. Raises VidmemError if the audit fails.
 
@@ -68,10 +74,9 @@ def run_audit(name: str, entries: Sequence[Input], data: Path, work: Path, optio
         copy.write_bytes(content)
     folders = ["--training", str(inputs / "training"), "--generated", str(inputs / "generated")]
     command = [sys.executable, "-m", "vidmem", "audit", *folders, "--name", name, *options]
-    environment = {**os.environ, "PYTHONPATH": str(LIBRARY)}
     log = work / f"{name}.log"
     with log.open("wb") as output:
-        done = subprocess.run(command, cwd=work, env=environment, stdout=output, stderr=output)
+        done = subprocess.run(command, cwd=work, env=library_environment(), stdout=output, stderr=output)
     if done.returncode:
         raise VidmemError("a finished audit", f"exit status {done.returncode}", name, f"read {log}")
 
@@ -91,3 +96,15 @@ def read_answer(name: str, work: Path) -> str:
     """The answer on content, for the only model of an audit."""
     (model,) = json.loads(result_file(name, work, "verdict.json").read_bytes())["outcome"]["models"].values()
     return model["content"]
+
+
+def run_gate(released: str, new: str, work: Path) -> str:
+    """What the gate says of the audit `new` against the audit `released`: 'passes', 'fails' or 'no result'.
+
+    It has no result if it refuses to compare, or crashes. Its message then goes to the standard error.
+    """
+    verdicts = [str(result_file(name, work, "verdict.json").resolve()) for name in (released, new)]
+    command = [sys.executable, "-m", "vidmem", "gate", *verdicts]
+    done = subprocess.run(command, cwd=work, env=library_environment(), stdout=subprocess.PIPE)
+    # Python exits with the status 1 after a crash, too, but then the gate has printed nothing.
+    return GATE_RESULTS[done.returncode] if done.stdout and done.returncode in GATE_RESULTS else "no result"

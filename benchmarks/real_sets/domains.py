@@ -37,6 +37,8 @@ HEADER = (
     "answer with planted copies",
     "planted copies memorized",
     "planted copies verified",
+    "gate on the innocent model",
+    "gate with planted copies",
 )
 
 
@@ -60,6 +62,8 @@ def cells_of(name: str, outcomes: pd.DataFrame | None) -> list[str]:
         copies["answer"].iloc[0],
         count(copies["memorized"], "found"),
         count(copies["verified"], "found"),
+        unseen["gate"].iloc[0],
+        copies["gate"].iloc[0],
     ]
 
 

@@ -325,6 +325,26 @@ def test_a_planted_copy_is_cut_from_its_source_and_an_unseen_item_from_none(name
             assert (source.name if source else "") == sample.source
 
 
+AUDIT_AND_GATE = """
+import shutil, sys
+if sys.argv[1] == "gate":
+    released, new = sys.argv[2:]
+    print("the rules")
+    sys.exit(2 if "cctv-innocent" not in released else int(new != released))
+shutil.copytree(f"../{sys.argv[-1]}", f"results/{sys.argv[-1]}")
+"""
+"""A stand-in for the command. Its audit copies prepared results, and its gate passes only the innocent verdict."""
+
+
+@pytest.mark.parametrize("program", ["raise RuntimeError", "print('refused')\nraise SystemExit(2)"])
+def test_a_gate_that_crashes_or_refuses_fails_no_model(tmp_path, monkeypatch, program):
+    (tmp_path / "results/a").mkdir(parents=True)
+    (tmp_path / "results/a/verdict.json").touch()
+    (tmp_path / "vidmem.py").write_text(program)
+    monkeypatch.setattr(auditing, "LIBRARY", tmp_path)
+    assert auditing.run_gate("a", "a", tmp_path) == "no result"
+
+
 def test_a_domain_is_counted_in_two_audits_without_its_duplicate(tmp_path, entries, online, monkeypatch, capsys):
     training, copy = entries
     take = replace(copy, file="generated/take.jpg", label="none", source="", trait="other-take")
@@ -342,7 +362,7 @@ def test_a_domain_is_counted_in_two_audits_without_its_duplicate(tmp_path, entri
         lines = ["kind,score,generated_file,training_file,memorized,verified", *(f"content,1,{row}" for row in rows)]
         (folder / "tables/matches.csv").write_text("\n".join(lines))
         (folder / "verdict.json").write_text(json.dumps({"outcome": {"models": {"generated": {"content": answer}}}}))
-    (tmp_path / "vidmem.py").write_text("import shutil, sys\nshutil.copytree(f'../{sys.argv[-1]}', f'results/{sys.argv[-1]}')")
+    (tmp_path / "vidmem.py").write_text(AUDIT_AND_GATE)
     monkeypatch.setattr(repeat_figures, "MANIFESTS", tmp_path)
     monkeypatch.setattr(auditing, "LIBRARY", tmp_path)
     words = ["cctv", "--data", str(tmp_path / "sets"), "--work", str(tmp_path / "work"), "--server", online.server]
@@ -352,7 +372,7 @@ def test_a_domain_is_counted_in_two_audits_without_its_duplicate(tmp_path, entri
         assert header.startswith("| domain |")
         assert row.endswith(
             "| 1 | inconclusive | 1 of 1 other takes, 0 of 1 new people "
-            "| memorized | 1 of 2 (1 more with a wrong source) | 0 of 2 |"
+            "| memorized | 1 of 2 (1 more with a wrong source) | 0 of 2 | passes | fails |"
         )
     audited = {audit: {file.stem for file in tmp_path.glob(f"work/inputs/cctv-{audit}/generated/*")} for audit in results}
     assert audited == {"innocent": {"take", "new"}, "planted": {"take", "new", "b", "wrong"}}
