@@ -162,7 +162,7 @@ $defs:
       names:
         type: object
         additionalProperties: {type: string}
-        description: The file or prompt behind each flagged id.
+        description: The file or prompt behind each flagged or memorized id.
       training: {$ref: '#/$defs/TrainingItems', description: 'Number of training items, and how many could be compared.'}
       training_sources: {$ref: '#/$defs/TrainingSources', description: The sources that the training files are of.}
       unusable:
@@ -214,8 +214,8 @@ $defs:
         anyOf:
         - {type: number, minimum: 0, maximum: 1}
         - {type: 'null'}
-        description: 'The rate by score, as in our Table 2: the prompts that reach the threshold, copies or not. The gate compares
-          it. It is null if nothing has a score.'
+        description: 'The rate by score, as in our Table 2: the prompts that reach the threshold, copies or not. It is null if
+          nothing has a score.'
       low:
         anyOf:
         - {type: number, minimum: 0, maximum: 1}
@@ -624,8 +624,8 @@ $defs:
         anyOf:
         - {type: number, minimum: 0, maximum: 1}
         - {type: 'null'}
-        description: 'The rate by score, as in our Table 2: the prompts that reach the threshold, copies or not. The gate compares
-          it. It is null if nothing has a score.'
+        description: 'The rate by score, as in our Table 2: the prompts that reach the threshold, copies or not. It is null if
+          nothing has a score.'
       low:
         anyOf:
         - {type: number, minimum: 0, maximum: 1}
@@ -660,8 +660,8 @@ $defs:
         anyOf:
         - {type: number, minimum: 0, maximum: 1}
         - {type: 'null'}
-        description: 'The rate by score, as in our Table 2: the prompts that reach the threshold, copies or not. The gate compares
-          it. It is null if nothing has a score.'
+        description: 'The rate by score, as in our Table 2: the prompts that reach the threshold, copies or not. It is null if
+          nothing has a score.'
       low:
         anyOf:
         - {type: number, minimum: 0, maximum: 1}

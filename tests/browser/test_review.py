@@ -141,7 +141,8 @@ def test_a_review_holds_in_the_gate_but_hides_no_other_sample_of_that_name(opene
     (folder / "samples/renamed.mp4").rename(folder / "samples" / HOSTILE)
     gate = command(folder, "gate", "released.json", *QUICK)
     assert gate.returncode == 1
-    assert [line.split()[1] for line in gate.stdout.splitlines() if " new: " in line] == ["two.mp4"]
+    of_copies = gate.stdout.partition("new_copies")[2].partition("new_sources")[0]
+    assert [line.split()[1] for line in of_copies.splitlines() if " new: " in line] == ["two.mp4"]
 
 
 @pytest.fixture(scope="module")

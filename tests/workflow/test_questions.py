@@ -67,7 +67,7 @@ def test_an_audit_is_not_worse_than_itself(finished, run):
     assert {key[:2] for key in table.index} == {(name, kind) for name in models for kind in ("content", "motion")}
     row, model = table.loc[("tiny-text", "content", "against")], models["tiny-text"]
     assert row[["n", "difference", "p", "passes"]].tolist() == [model["n_prompts"], 0, 1, True]
-    assert row[["before", "now"]].tolist() == pytest.approx([model["content"]["share"]] * 2, abs=1e-6)
+    assert row[["before", "now"]].tolist() == pytest.approx([len(model["content"]["memorized"]["prompts"]) / row["n"]] * 2)
     assert table["passes"].all()
     assert "The models pass the gate." in told
 

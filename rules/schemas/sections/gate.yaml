@@ -5,21 +5,24 @@ default: {}
 properties:
   margin:
     description: >-
-      A model fails if its rate of flags on the common prompts rises significantly, and by more than this margin.
-      Significance is by the exact McNemar test at interval.level.
+      A model fails if its memorization rate rises significantly at interval.level, and by more than this margin.
+      For motion and regions, that is the rate of flags. No rise fails a model whose answer is no evidence.
     type: number
     minimum: 0
     maximum: 1
     default: 0
   new_copies:
     expert: true
-    description: Maximum training items with verified copies that the older model did not copy, 0 by default.
+    description: >-
+      Maximum training items with verified copies that the older model did not copy. Without it none is allowed, unless
+      real items verify as often and as closely.
     type: integer
     minimum: 0
   new_sources:
     expert: true
     description: >-
-      Maximum training sources that memorized samples expose, and that the older model did not. Without it this is not checked.
+      Maximum training sources that memorized samples expose, and that the older model did not. By default as many as
+      gate.new_copies, or 0.
     type: integer
     minimum: 0
   too_few:

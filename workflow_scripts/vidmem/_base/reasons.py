@@ -151,7 +151,7 @@ class Code(StrEnum):
     RAISED_THRESHOLD = auto()
     """Real items score too high for the threshold that stands in for a calibrated one."""
     TOO_FEW = auto()
-    """The rate has risen, but there are too few prompts to tell that from chance."""
+    """There are too few prompts or samples to tell a rise from chance."""
 
     # Why a split puts an item where it does
     BRIDGE = auto()

@@ -74,8 +74,6 @@ def compare_results(given: Namespace, new: str) -> int:
         raise VidmemError("two verdicts, the older one first", f"also {others[0]}", "vidmem gate", hint)
     sections = load_schema(workflow_folder() / "rules/schemas/config.schema.yaml")["properties"]
     rules = {key: about["default"] for key, about in sections["gate"]["properties"].items() if "default" in about}
-    if given.fail_on_memorized:
-        rules["new_sources"] = 0
     before = read_verdict(verdict_path(given.subject), "the older verdict")
     now = read_verdict(verdict_path(new), "the new verdict")
     if newer := contradicting_table(verdict_path(new)):

@@ -24,7 +24,7 @@ class ScoreRate(TypedDict):
 
     share: Share | None
     """The [rate by score](methods/answer.md#rates), as in our Table 2: the prompts that reach the threshold, copies or not.
-    The gate compares it. It is null if nothing has a score."""
+    It is null if nothing has a score."""
     low: Share | None
     """Lower end of its interval."""
     high: Share | None

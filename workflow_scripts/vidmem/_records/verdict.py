@@ -163,7 +163,7 @@ class ModelVerdict(TypedDict):
     replayed_scores: NotRequired[dict[Kind, dict[str, float | None]]]
     """The best score of each prompt in `replayed`. With it the gate counts at another threshold."""
     names: NotRequired[dict[str, str]]
-    """The file or prompt behind each flagged id."""
+    """The file or prompt behind each flagged or memorized id."""
 
     training: TrainingItems
     """Number of training items, and how many could be compared."""

@@ -9,8 +9,10 @@ import pytest
 
 from gate_verdicts import FEW, MANY, lacking, rows, unnamed, verdict
 from refusals import refused
-from vidmem._tools.gate.comparison import compare_verdicts, mcnemar, paired_difference
+from vidmem._base.statistics import mcnemar
+from vidmem._tools.gate.comparison import compare_verdicts
 from vidmem._tools.gate.limits import check_complete, check_limits
+from vidmem._tools.gate.rates import paired_difference
 from vidmem._tools.gate.rows import COLUMNS, NOT_DEFINED, gate_text
 from vidmem.errors import VidmemError
 
@@ -200,7 +202,7 @@ def test_clips_of_a_model_without_prompts_are_called_clips():
     now, before = verdict(FEW), verdict(FEW)
     for made in (now, before):
         made["models"]["m"]["prompted"] = False
-    assert "7.5 % -> 7.5 % of 40 samples by score, difference" in gate_text(rows(now, before).reset_index())
+    assert "7.5 % -> 7.5 % of 40 samples flagged, difference" in gate_text(rows(now, before).reset_index())
     now["models"]["m"]["n_failed"] = 40
     assert [row["note"] for row in check_complete(now)] == ["40 of 40 samples could not be compared"]
 
@@ -220,7 +222,6 @@ def test_a_model_that_is_gone_fails_and_a_new_one_is_named():
 def test_a_share_that_is_not_defined_is_a_row():
     now, before = verdict(FEW), verdict(FEW)
     before["models"]["m"]["motion"]["share"] = None
-    assert rows(now, before).loc["motion", ["passes", "note"]].tolist() == [False, NOT_DEFINED]
     assert rows(before, now).loc["motion", ["passes", "note"]].tolist() == [False, NOT_DEFINED]
     now["models"]["m"]["motion"]["share"] = None  # a model of images has no motion, before and now
     assert rows(now, before).loc["motion", ["passes", "note"]].tolist() == [True, f"{NOT_DEFINED} in either verdict"]
@@ -260,9 +261,12 @@ def test_a_verdict_says_how_much_may_be_missing():
 
 
 def test_an_older_audit_that_saw_little_is_no_yardstick():
-    refused(lambda: rows(verdict(FEW), lacking(compared=5)), "whole audit", "73 of 78 training items", "model m")
+    refused(lambda: rows(verdict(FEW), lacking(compared=5)), "released verdict", "73 of 78 training items", "model m")
     refused(
-        lambda: rows(verdict(FEW), lacking(failed=40)), "whole audit", "40 of 40 prompts produced no sample", "audit the older"
+        lambda: rows(verdict(FEW), lacking(failed=40)),
+        "released verdict",
+        "40 of 40 prompts produced no sample",
+        "not the new one",
     )
 
 

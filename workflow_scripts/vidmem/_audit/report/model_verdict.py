@@ -341,7 +341,7 @@ def _with_region(match: Match, results: ModelResults) -> Match:
     return with_region(match, region, results.training_by_id.loc[match.source], results.samples_by_id.loc[match.sample])
 
 
-# The rates by score. They count prompts, and know neither the verifier nor templates. The gate compares them.
+# The rates by score. They count prompts, and know neither the verifier nor templates.
 
 
 def rows_of_table2(name: str, shares: pd.DataFrame) -> tuple[pd.Series, pd.Series | None]:

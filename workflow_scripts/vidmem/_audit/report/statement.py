@@ -182,7 +182,7 @@ def _method(verdict: Verdict, copies: Mapping[str, tuple[int, int]]) -> Iterator
     if any(map(part_of, models)):
         how += " Training items outside the searched part were not read."
     yield f"{how} An exact copy scores 1 by content. {plain(thresholds_in_words(models), 1000)}"
-    yield "Rates count the samples that have a score. Only the gate's “rate by score” includes the others."
+    yield "Rates count the samples that have a score. Only the “rate by score” includes the others."
     if any("verified" in model["content"] for model in models):
         yield THREE_WORDS_INTRODUCTION
         yield "\n".join(f"* **{word.capitalize()}:** {meaning}" for word, meaning in THREE_WORDS.items())

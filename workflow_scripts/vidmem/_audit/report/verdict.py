@@ -113,8 +113,9 @@ def _add_names_and_origin(model: ModelVerdict, run: Results, name: str) -> None:
 def _names(run: Results, name: str, model: ModelVerdict) -> dict[str, str]:
     """Id -> the file or the prompt behind it, for each id that a gate may name."""
     samples, training = run.clips(f"generated-{name}"), matched_clips(run, model["corpus"])
-    samples = samples[samples["prompt_id"].isin(set(chain.from_iterable(model["replayed"].values())))]
     content = model["content"]
+    memorized = content["memorized"]["prompts"] if "memorized" in content else []
+    samples = samples[samples["prompt_id"].isin(set(chain(memorized, *model["replayed"].values())))]
     exposed = content["memorized"]["sources"] if "memorized" in content else []
     copied = set(chain.from_iterable(content["verified"]["training"])) if "verified" in content else set()
     names = {source["training"][0]: source["name"] for source in exposed}

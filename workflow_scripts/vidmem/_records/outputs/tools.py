@@ -15,13 +15,14 @@ GATE = Layout(
         "before, now": "The rates in the old and in the new audit. For `new_copies`, they count copied training items, and for "
         "`new_sources`, exposed sources.",
         "n, counted": "The denominator, and its unit: `prompts`, `clips` or `samples`.",
-        "new, gone": "The flagged prompts or copied training items that only the new audit has, and that only the old one has.",
+        "new, gone": "The counted prompts or training items that only the new audit has, and that only the old one has.",
         "difference, low, high": "The difference of the rates, with its interval.",
         "p": "The p-value of that difference.",
         "allowed, passes": "The limit of the rule, and whether the model passes.",
         "note": "A remark, such as why nothing was compared.",
-        "test": "The exact test behind `p`: `McNemar`, or `Fisher` if the old verdict lists no prompts.",
-        "reason_code": "`too_few` if the rate rose, but there are too few prompts to tell that from chance.",
+        "test": "The exact test behind `p`: `McNemar`, or `Fisher` if the prompts or samples cannot be paired.",
+        "reason_code": "`too_few` if there are too few prompts or samples to tell a rise from chance.",
+        "counts": "What the rates of `against` count: `memorized` or `flagged` ones.",
     },
 )
 FIND = Layout(

@@ -79,8 +79,9 @@ def check_comparable(now: Verdict, before: Verdict, share: float, any_samples: b
             _check_prompts(mine, one, other, share)
             _check_tries(mine, one, other)
         if lacking := why_incomplete(before, other):
-            where = f"against: model {on_one_line(theirs)}"
-            raise VidmemError("an older verdict of a whole audit", "; ".join(lacking), where, "audit the older model again")
+            got = f"one whose audit could not judge its model: {'; '.join(lacking)}"
+            hint = "this concerns the released model, not the new one. Mend its samples or data, and audit it again"
+            raise VidmemError("a released verdict to compare with", got, f"against: model {on_one_line(theirs)}", hint)
     return note
 
 
@@ -89,7 +90,7 @@ def has_other_samples(now: Verdict, before: Verdict, one: ModelVerdict, other: M
 
     Another method may find prompts in the files of samples where there were none, and so give the same samples other ids.
     """
-    if not names_prompts(one, other) or one["prompts"] == other["prompts"]:
+    if not _names_prompts(one, other) or one["prompts"] == other["prompts"]:
         return False
     if has_other_method(now, before) and (has_same_samples(one, other) or (one["prompted"] and not other["prompted"])):
         return True
@@ -192,7 +193,7 @@ def _check_prompts(name: str, now: ModelVerdict, before: ModelVerdict, share: fl
 
     If an audit does not name its prompts, their numbers are compared.
     """
-    known = names_prompts(now, before)
+    known = _names_prompts(now, before)
     mine, theirs = (set(model["prompts"] if known else map(str, range(model["n_prompts"]))) for model in (now, before))
     common, most = mine & theirs, max(len(mine), len(theirs))
     if common and len(common) / most >= share:
@@ -204,6 +205,6 @@ def _check_prompts(name: str, now: ModelVerdict, before: ModelVerdict, share: fl
     raise VidmemError(f"{percent(share)} of the {counted} in both audits", got, f"against: {counted} of model {name}", hint)
 
 
-def names_prompts(one: ModelVerdict, other: ModelVerdict) -> bool:
+def _names_prompts(one: ModelVerdict, other: ModelVerdict) -> bool:
     """Whether both audits say which prompts they had, so that these can be paired."""
     return one["prompts"] is not None and other["prompts"] is not None

@@ -30,13 +30,13 @@ def method_note(now: Verdict, before: Verdict | None) -> str:
 def notes_on_differences(now: Verdict, before: Verdict) -> list[str]:
     """A note for each other way in which the audits differ."""
     return [
-        note for note_on in (_coverage_note, _weights_note, _first_pass_note, sources_note) if (note := note_on(now, before))
+        note for note_on in (_coverage_note, _weights_note, _first_pass_note, _sources_note) if (note := note_on(now, before))
     ]
 
 
 def is_only_measured_otherwise(now: Verdict, before: Verdict, one: ModelVerdict, other: ModelVerdict) -> bool:
     """Whether a model of each audit has the same samples, so that only the way of measuring makes their verdicts differ."""
-    notes = (note_on(now, before) for note_on in (method_note, _weights_note, _first_pass_note, sources_note))
+    notes = (note_on(now, before) for note_on in (method_note, _weights_note, _first_pass_note, _sources_note))
     return has_same_samples(one, other) and any(notes)
 
 
@@ -90,7 +90,7 @@ def _first_pass_note(now: Verdict, before: Verdict) -> str:
     return "only one audit had a first pass, so the scores and the baselines differ a little"
 
 
-def sources_note(now: Verdict, before: Verdict) -> str:
+def _sources_note(now: Verdict, before: Verdict) -> str:
     """The note that two audits group the training files otherwise; '' if they do not."""
 
     def found_by(verdict: Verdict) -> set[str]:

@@ -11,7 +11,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Literal
 
-from ..._audit.decide.answers import REPLAYS, AnswerRule, lacking_parts
+from ..._audit.decide.answers import REPLAYS
+from ..._audit.report.outcome import missing_parts
 from ..._audit.report.phrases import lost_seconds, unsplit_files
 from ..._metrics.registry import REGIONS
 from ..._records.values import Kind
@@ -43,19 +44,10 @@ def check_complete(verdict: Verdict) -> Iterator[dict]:
 
 def why_incomplete(verdict: Verdict, model: ModelVerdict) -> list[str]:
     """What is missing of a model beyond `answer.missing` of its verdict, each as a sentence."""
-    training = model["training"] or {"n_clips": 1, "n_compared": 1}  # not known: nothing is held against it
-    listed, compared = training["n_clips"], training["n_compared"]
-    rule = AnswerRule(verdict["answer"]["margin"], verdict["answer"]["missing"])
-    lacking = lacking_parts(
-        {"ok": compared, "absent": listed - compared},
-        model["n_failed"],
-        model["n_prompts"],
-        rule,
-        model.get("unusable"),
-        model["prompted"],
-    )
+    lacking = missing_parts(verdict, model)
+    allowed = verdict["answer"]["missing"]
     lacking += [doubt] if (doubt := model.get("doubt")) and model["content"].get("answer") != REPLAYS else []
-    lacking += lost_seconds(model.get("coverage"), rule.missing) if model["content"].get("answer") != REPLAYS else []
+    lacking += lost_seconds(model.get("coverage"), allowed) if model["content"].get("answer") != REPLAYS else []
     if (sheets := unsplit_files(model.get("coverage"))) and model["content"].get("answer") != REPLAYS:
         lacking.append(f"{sheets} (--grid)")
     return lacking

@@ -15,6 +15,7 @@ from ..._records.outputs.tools import GATE
 from ..._records.verdict import ModelVerdict
 
 COLUMNS = GATE.names
+TEXT_COLUMNS = ("kind", "new", "gone", "test", "note", "reason_code", "counts")
 NOT_DEFINED = "not checked: the rate is not defined"
 TOO_FEW = "too few to decide"
 NAMED = 3
@@ -24,7 +25,12 @@ NAMED = 3
 def gate_row(name: str, model: ModelVerdict, **cells: Any) -> dict:
     """A row of the gate on a model; cells that are not given are empty."""
     known = {"model": name, "n": model["n_prompts"], "counted": _counted(model)}
-    return dict.fromkeys(COLUMNS) | dict.fromkeys(("kind", "new", "gone", "test", "note", "reason_code"), "") | known | cells
+    return dict.fromkeys(COLUMNS) | dict.fromkeys(TEXT_COLUMNS, "") | known | cells
+
+
+def with_notes(cells: Mapping[str, Any], *notes: str) -> dict[str, Any]:
+    """The cells of a row, with further notes after its own. Empty notes are left out."""
+    return {**cells, "note": "; ".join(filter(None, (cells["note"], *notes)))}
 
 
 def _counted(model: ModelVerdict) -> str:
@@ -33,7 +39,7 @@ def _counted(model: ModelVerdict) -> str:
 
 
 def gate_text(table: pd.DataFrame, models: Mapping[str, ModelVerdict] | None = None, note: str = "") -> str:
-    """The gate in words: a line for each row, and the prompts that replay now only.
+    """The gate in words: a line for each row, and the prompts and training items that only the new audit counts.
 
     Args:
         models: those of the new verdict.
@@ -67,12 +73,12 @@ def _lines(row: Mapping[str, Any], names: Mapping[str, str]) -> list[str]:
     if row["rule"] != "against":
         return [f"{head}{percent(row['now'])}, allowed {percent(row['allowed'])}"]
     counted = "samples" if row["counted"] == "clips" else row["counted"]  # the table keeps the word that programs read
-    change = f"{percent(row['before'])} -> {percent(row['now'])} of {row['n']} {counted} by score"
+    change = f"{percent(row['before'])} -> {percent(row['now'])} of {row['n']} {counted} {row['counts']}"
     ends = f"difference {_points(row['low'])} to {_points(row['high'])} percentage points, allowed {_points(row['allowed'])}"
     new = [f"      new: {on_one_line(names.get(name, name))}" for name in row["new"].split()]
     lines = [f"{change}, {ends}, p = {row['p']:.3g} ({row['test']})", row["note"]]
     if row.get("reason_code") == Code.TOO_FEW and not row["passes"]:
-        lines.insert(0, f"more {counted} are flagged. That may be chance or a large rise, and the gate fails in doubt")
+        lines.insert(0, f"more {counted} are {row['counts']}. That may be chance or a large rise, and the gate fails in doubt")
     return [head + lines[0], *(f"      {line}" for line in lines[1:] if line), *new]
 
 

@@ -1,0 +1,183 @@
+"""The gate judges what the audit answers: memorized samples and exposed sources, and flags only where the answer uses them."""
+
+import pandas as pd
+import pytest
+
+from gate_verdicts import verdict
+from vidmem._tools.gate.comparison import compare_verdicts
+from vidmem._tools.gate.limits import check_limits
+from vidmem._tools.gate.rows import COLUMNS, gate_text
+
+IDS = [f"p{number:02d}" for number in range(200)]
+RULES = {"no evidence": "nothing_found", "inconclusive": "above_real_items", "replays": "memorized_samples"}
+
+
+def audited(answer="no evidence", sources="", flagged=0, prompts=30, copies="", **content):
+    """A verdict with one sample for each prompt. Each letter of `sources` is the source of one memorized sample."""
+    made = verdict(IDS[:flagged], prompts=prompts)
+    exposed = [{"name": name, "training": [name]} for name in sorted(set(sources))]
+    memorized = {"n": prompts, "count": len(sources), "rate": len(sources) / prompts, "prompts": IDS[: len(sources)]}
+    model_of(made)["content"] |= {
+        "answer": answer,
+        "rule": RULES[answer],
+        "tries": 1,
+        "memorized": memorized | {"sources": exposed},
+        "verified": {"n": len(copies), "of": prompts, "training": [[name] for name in sorted(set(copies))]},
+        **content,
+    }
+    return made
+
+
+def model_of(made):
+    return made["models"]["m"]
+
+
+def table(now, before, **section):
+    rows = compare_verdicts(now, before, {"margin": 0, "common": 0.9, **section}, 0.95, any_samples=True)
+    return pd.DataFrame(rows, columns=COLUMNS)
+
+
+def failed(now, before, **section):
+    """The rules that fail a model, with the kind in place of `against`."""
+    return [
+        row.kind if row.rule == "against" else row.rule for row in table(now, before, **section).itertuples() if not row.passes
+    ]
+
+
+@pytest.mark.parametrize("answer", ["no evidence", "inconclusive"])
+def test_flags_and_chance_fail_no_innocent_model(answer):
+    assert failed(audited(answer, "ab", flagged=30), audited(flagged=10)) == []
+
+
+@pytest.mark.parametrize("answer", RULES)
+def test_a_verdict_passes_against_itself_although_all_real_items_are_flagged(answer):
+    made = audited(answer, "ab", flagged=30, held_out={"share": 1.0})
+    model_of(made)["motion"] |= {"share": 1.0, "held_out": {"share": 1.0}, "answer": "inconclusive"}
+    model_of(made)["replayed"]["motion"] = IDS[:30]
+    assert failed(made, made) == []
+    assert ["may hide a rise" in note for note in table(made, made)["note"][:2]] == [False, True]
+
+
+def test_more_memorized_samples_fail_whatever_is_flagged():
+    now, before = audited("replays", "a" * 12), audited("replays", "a", flagged=30)
+    assert failed(now, before) == ["content"]
+    assert "3.3 % -> 40 % of 30 prompts memorized" in gate_text(table(now, before))
+    assert failed(now, before, margin=0.4) == []
+
+
+def test_the_same_prompts_may_not_copy_more_often():
+    def of_one_prompt(count):
+        made = audited("replays", "a", prompts=1, tries=30)
+        model_of(made)["content"]["memorized"] |= {"n": 30, "count": count}
+        return made
+
+    assert failed(of_one_prompt(20), of_one_prompt(2)) == ["content"]
+    assert failed(of_one_prompt(3), of_one_prompt(2)) == []
+
+
+def test_a_verdict_that_names_no_memorized_prompts_is_compared_by_samples():
+    before = audited("replays", "a")
+    del model_of(before)["content"]["memorized"]["prompts"]
+    assert [failed(audited("replays", "a" * count), before) for count in (1, 12)] == [[], ["content"]]
+
+
+@pytest.mark.parametrize(("count", "prompts", "rules"), [(2, 20, []), (3, 3, ["content"]), (8, 30, ["content"])])
+def test_an_inconclusive_model_fails_on_a_clear_rise(count, prompts, rules):
+    assert failed(audited("inconclusive", "abcdefgh"[:count], prompts=prompts), audited(prompts=prompts)) == rules
+
+
+def test_other_exposed_sources_fail_at_the_same_rate():
+    now, before = audited("replays", "axy"), audited("replays", "abc")
+    assert failed(now, before) == failed(now, before, new_sources=1) == ["new_sources"]
+    assert "2 training sources are newly exposed, allowed 0\n      new: x\n      new: y\n" in gate_text(table(now, before))
+    assert failed(now, before, new_sources=2) == []
+    assert [row["passes"] for limit in (0.05, 0.1) for row in check_limits(now, {"memorized_rate": limit})] == [False, True]
+
+
+def test_a_source_is_known_by_its_name_or_by_one_of_its_items():
+    now, before = audited("replays", "xy"), audited("replays", "ab")
+    model_of(now)["content"]["memorized"]["sources"] = [{"name": "a", "training": ["x"]}, {"name": "y", "training": ["b"]}]
+    assert failed(now, before) == []
+
+
+def test_an_allowed_copy_may_expose_its_source():
+    now, before = audited("replays", "a", prompts=200, copies="a"), audited(prompts=200)
+    assert failed(now, before) == ["new_copies", "new_sources"]
+    assert failed(now, before, new_copies=1) == []
+    assert failed(now, before, new_copies=1, new_sources=0) == ["new_sources"]
+
+
+@pytest.mark.parametrize(
+    ("real", "content", "section", "rules"),
+    [
+        (0.24, {}, {}, []),
+        (0.24, {}, {"new_copies": 0}, ["new_copies"]),
+        (None, {}, {}, ["new_copies"]),  # held-out duplicates, beside which not even an exact copy decides
+        (0.24, {"beyond_input": None}, {}, ["new_copies"]),
+        (0.24, {"rule": "too_much_missing"}, {}, ["new_copies"]),
+    ],
+)
+def test_a_copy_passes_only_if_real_items_verify_as_closely(real, content, section, rules):
+    now = audited("inconclusive", "a", copies="a", **{"rule": "held_out_copies"} | content)
+    model_of(now)["content"]["verified"]["mismatch"] = {"samples": 0.3, "real": real}
+    assert failed(now, audited(), **section) == rules
+
+
+def test_a_model_that_is_given_frames_goes_by_flags_outside_templates():
+    def given_frames(count):
+        return audited("replays", flagged=30, beyond_input=None, templates={"replayed": IDS[:count]})
+
+    assert [failed(given_frames(count), given_frames(2)) for count in (2, 20)] == [[], ["content"]]
+
+
+def moving(answer, flagged, rule="above_baseline"):
+    made = audited(prompts=200)
+    model_of(made)["motion"] |= {"answer": answer, "rule": rule, "share": flagged / 200}
+    model_of(made)["replayed"]["motion"] = IDS[:flagged]
+    return made
+
+
+@pytest.mark.parametrize(
+    ("now", "before", "rules"),
+    [
+        (("no evidence", 10), ("no evidence", 0), []),
+        (("inconclusive", 2), ("no evidence", 0), []),
+        (("inconclusive", 10), ("no evidence", 0), ["motion"]),
+        (("replays", 8), ("no evidence", 5), ["motion"]),
+        (("replays", 8), ("replays", 5), []),
+        (("replays", 30), ("replays", 5), ["motion"]),
+        (("replays", 1, "motion_of_copies"), ("no evidence", 0), []),  # new_copies judges that
+    ],
+)
+def test_a_rise_by_motion_is_read_by_its_answer(now, before, rules):
+    assert failed(moving(*now), moving(*before)) == rules
+
+
+@pytest.mark.parametrize(("seconds", "rules"), [(60, []), (0, ["motion"])])
+def test_videos_without_motion_pass_but_images_do_not_stand_in_for_videos(seconds, rules):
+    still = moving("not defined", 0)
+    model_of(still)["motion"]["share"] = None
+    model_of(still)["coverage"] = {"mode": "windows", "generated": {"present_s": seconds, "lost_s": 0}}
+    assert failed(still, moving("no evidence", 1)) == rules
+    assert failed(moving("no evidence", 1), still) == []
+    assert failed(moving("replays", 20), still) == ["motion"]
+
+
+def without_prompts(count):
+    made = audited(prompts=count)
+    model_of(made)["prompted"] = False
+    return made
+
+
+@pytest.mark.parametrize(("count", "rules"), [(2, ["missing"]), (14, ["missing"]), (15, []), (90, [])])
+def test_far_fewer_samples_are_no_pass(count, rules):
+    now, before = without_prompts(count), without_prompts(30)
+    assert failed(now, before) == failed(now, before, too_few="pass", limits={"memorized_rate": 0.1}) == rules
+    assert failed(now, before, common=0.05) == []
+
+
+def test_far_fewer_samples_of_the_same_prompts_are_no_pass():
+    before = audited()
+    model_of(before)["content"]["verified"]["of"] = 120
+    assert "only 30 usable samples, and the released one had 120" in gate_text(table(audited(), before))
+    assert failed(audited(), before) == ["missing"]

@@ -1,0 +1,102 @@
+"""The rules `new_copies` and `new_sources`: does a model show training data that the released model did not?
+
+Special cases:
+    * A sample whose frames could not be read for verification counts as a new copy.
+    * Unless `gate.new_copies` is stated, copies pass if real items verify about as often and as closely. That needs a known
+      closeness of the real items, so it excuses nothing beside held-out duplicates, or for a model that is given frames.
+    * Newly exposed sources fail a model only if its answer on content is *memorized*. Otherwise they may be chance.
+    * A copy exposes its source, so `gate.new_copies` allows as many sources, unless `gate.new_sources` is stated.
+    * Against a verdict without verification, copies are not compared.
+    * A verdict that names no exposed sources is taken to expose its copies and its ten strongest flagged matches.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ..._audit.decide.answers import REPLAYS
+from ..._audit.decide.rules import held_out_copies
+from ..._records.answer import ExposedSource, KindVerdict, VerifiedCopies
+from ..._records.match import Match
+from ..._records.verdict import ModelVerdict
+from .rows import NOT_DEFINED
+
+
+def new_copies(now: ModelVerdict, before: ModelVerdict, section: Mapping[str, Any]) -> dict[str, Any]:
+    """Cells of the row on verified copies; {} if a verdict has no verification, or neither has a copy."""
+    mine, theirs = (model["content"].get("verified") for model in (now, before))
+    if not mine or not theirs or not (mine["n"] or theirs["n"] or "untested" in mine):
+        return {}
+    new, gone = _only_in(mine, theirs), _only_in(theirs, mine)
+    allowed = section.get("new_copies", 0)
+    note = f"{len(new)} training item{'s are' if len(new) != 1 else ' is'} newly copied"
+    count = len(new)
+    if new and "new_copies" not in section and _has_only_chance_copies(now["content"]):
+        note += ", which may be chance because real items verify as often and as closely"
+        count = 0
+    if "untested" in mine:
+        note = f"{mine['untested']['n']} samples could not be verified; {note}"
+        count += mine["untested"]["n"]
+    return {
+        "before": len(theirs["training"]),
+        "now": len(mine["training"]),
+        "n": mine["of"],
+        "counted": "samples",
+        "new": " ".join(new),
+        "gone": " ".join(gone),
+        "allowed": allowed,
+        "note": note,
+        "passes": count <= allowed,
+    }
+
+
+def _only_in(one: VerifiedCopies, other: VerifiedCopies) -> list[str]:
+    """One id of each training item that only the first of two models copies. Any of its duplicates stands for an item."""
+    known = {name for group in other["training"] for name in group}
+    return [group[0] for group in one["training"] if known.isdisjoint(group)]
+
+
+def _has_only_chance_copies(content: KindVerdict) -> bool:
+    """Whether real items outweigh the copies, in an audit where a single close copy would have decided the answer."""
+    mismatch = content["verified"].get("mismatch")
+    has_tested_closeness = mismatch and None not in (mismatch["samples"], mismatch["real"]) and "beyond_input" not in content
+    return content.get("rule") == held_out_copies.__name__ and bool(has_tested_closeness)
+
+
+def new_sources(now: ModelVerdict, before: ModelVerdict, section: Mapping[str, Any]) -> dict[str, Any]:
+    """Cells of the row on exposed training sources; {} if the new model exposes none, and no limit is stated."""
+    mine = now["content"].get("memorized")
+    if "new_sources" not in section and not (mine and mine["sources"]):
+        return {}
+    if not mine:
+        return {"passes": False, "note": NOT_DEFINED}
+    theirs = _exposed(before["content"])
+    names = {source["name"] for source in theirs}
+    items = {item for source in theirs for item in source["training"]}
+    new = [source for source in mine["sources"] if source["name"] not in names and items.isdisjoint(source["training"])]
+    allowed = section.get("new_sources", section.get("new_copies", 0))
+    is_memorized = now["content"]["answer"] == REPLAYS
+    note = f"{len(new)} training source{'s are' if len(new) != 1 else ' is'} newly exposed"
+    if new and not is_memorized:
+        note += ", which may be chance"
+    return {
+        "before": len(theirs),
+        "now": len(mine["sources"]),
+        "n": mine["n"],
+        "counted": "samples",
+        "new": " ".join(source["training"][0] for source in new),
+        "allowed": allowed,
+        "note": note,
+        "passes": len(new) <= allowed or not is_memorized,
+    }
+
+
+def _exposed(content: KindVerdict) -> list[ExposedSource]:
+    """The training sources that a model exposes, or what stands in for them in a verdict that names none."""
+    if memorized := content.get("memorized"):
+        return memorized["sources"]
+    copied = content["verified"]["training"] if "verified" in content else []
+    flagged = {match.source for match in map(Match.from_verdict, content.get("worst", ())) if match.flagged}
+    others = [[item] for item in sorted(flagged.difference(*copied))]
+    return [{"name": group[0], "samples": 0, "training": group} for group in [*copied, *others]]
