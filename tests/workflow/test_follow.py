@@ -81,6 +81,22 @@ def test_it_ends_at_the_first_copy(folder):
 
 
 @pytest.mark.slow
+def test_too_many_unusable_samples_fail_only_at_the_end(folder):
+    save(folder / "clips/a.png", 0)
+    save(sample(folder, 100, "png"), 1)
+    for step in (120, 140, 160):
+        Image.new("RGB", (64, 64)).save(sample(folder, step, "png"))
+    with following(folder, "--fail-on-copies") as (process, wait_for):
+        wait_for("no copy; the closest is a.png")
+        save(sample(folder, 200, "png"), 2)
+        wait_for("step 200")
+        assert process.poll() is None
+        process.terminate()
+        assert process.wait(TIMEOUT_S) == 3, (folder / "log.txt").read_text()
+    assert "3 of 5 samples could not be compared" in (folder / "log.txt").read_text()
+
+
+@pytest.mark.slow
 def test_sigterm_finishes_the_audit(folder):
     save(folder / "clips/a.png", 0)
     save(sample(folder, 100, "png"), 1)

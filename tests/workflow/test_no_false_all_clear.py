@@ -38,7 +38,7 @@ def test_answers_follow_the_samples(weights, tmp_path):
     assert not (root / "report.html").exists()
     with pytest.raises(vidmem.VidmemError, match="a later run contradicts"):
         vidmem.load_results(root)
-    assert run("content", "--fail-on-copies", "--fail-on-memorized").returncode == 0
+    assert run("content", "--fail-on-copies", "--fail-on-memorized").returncode == 3
 
     (tmp_path / "out/copy.png").write_bytes(copy)
     assert run("audit", "--fail-on-inconclusive").returncode == 0

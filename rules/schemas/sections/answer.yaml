@@ -16,6 +16,7 @@ properties:
     description: >-
       Maximum fraction of training items not compared, or of prompts without a sample. Above it the gate fails, and the answer
       is inconclusive unless verified copies decide it.
+      The same holds if more than this and over half of all samples are unusable.
     type: number
     minimum: 0
     maximum: 1

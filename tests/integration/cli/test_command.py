@@ -116,6 +116,34 @@ def test_the_status_is_that_of_the_run_s_own_verdict(tmp_path, monkeypatch, word
     assert ended(monkeypatch, "a.yaml", "--fail-on-copies", *words) == status
 
 
+@pytest.mark.parametrize("option", ["--fail-on-copies", "--fail-on-memorized"])
+@pytest.mark.parametrize(("rule", "status"), [("too_much_missing", 3), ("no_score", 3), ("above_real_items", 0)])
+def test_a_model_of_which_too_much_is_missing_fails(tmp_path, monkeypatch, option, rule, status):
+    rules = {"whole": "nothing_found", "other": rule}
+    models = {name: {"content": {"verified": {"n": 0}, "answer": "inconclusive", "rule": rules[name]}} for name in rules}
+    monkeypatch.chdir(fill(tmp_path, {"a.yaml": b"run: x", "results/x/verdict.json": json.dumps({"models": models}).encode()}))
+    monkeypatch.setattr("vidmem._cli.command.run_snakemake", lambda *_, **__: 0)
+    assert ended(monkeypatch, "a.yaml", option) == status
+
+
+@pytest.mark.parametrize("option", ["--fail-on-copies", "--fail-on-leaks"])
+@pytest.mark.parametrize(
+    ("side", "status", "count", "expected"),
+    [
+        ("training", "undecodable", 2, 0),
+        ("training", "undecodable", 3, 3),
+        ("against", "missing", 2, 3),
+        ("against", "recovered", 2, 0),
+    ],
+)
+def test_a_search_for_duplicates_that_read_little_fails(tmp_path, monkeypatch, option, side, status, count, expected):
+    answer = {"n_items": 4, "n_against": 2, "n_duplicates": 0, "n_leaks": 0, "leaks": []}
+    answer["not_compared"] = [{"set": side, "status": status}] * count
+    monkeypatch.chdir(fill(tmp_path, {"a.yaml": b"run: x", "results/x/duplicates.json": json.dumps(answer).encode()}))
+    monkeypatch.setattr("vidmem._cli.command.run_snakemake", lambda *_, **__: 0)
+    assert ended(monkeypatch, "duplicates", "a.yaml", option) == expected
+
+
 def test_a_question_is_asked_to_the_only_audit(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     (tmp_path / "a.mp4").write_bytes(b"x")

@@ -87,6 +87,8 @@ USUAL = ("--cores", "--config", "--configfile", "--resources", "--dry-run", *PRO
 """Options of Snakemake that need no check."""
 COPIES_FOUND = 3
 """Exit status of --fail-on-copies and its like. A failed job gives 1, and a wrong command 2."""
+UNREAD = ", or if too much could not be read"
+"""End of the help of these options. Finding nothing in what was not read is no pass."""
 
 
 SETTINGS = "="
@@ -173,7 +175,9 @@ def _add_named_options(own: Parser, name: str) -> None:
         )
     if name == "gate":
         own.usage = "%(prog)s VERDICT.json [NEW_VERDICT.json | FILE.yaml] [options]"
-        own.add_argument("--fail-on-memorized", action="store_true", help="also fail if a training source is newly exposed")
+        own.add_argument(
+            "--fail-on-memorized", action="store_true", help="allow no newly exposed source, whatever the configuration says"
+        )
     if name in ("audit", "content", "gate", *BEFORE_TRAINING):
         own.add_argument(
             "--labels",
@@ -183,7 +187,7 @@ def _add_named_options(own: Parser, name: str) -> None:
         )
     if name in BEFORE_TRAINING:
         leak = "two sets share footage" + ", or the sides share a scene or a source" * (name == "split")
-        own.add_argument("--fail-on-leaks", action="store_true", help=f"exit with {COPIES_FOUND} if {leak}")
+        own.add_argument("--fail-on-leaks", action="store_true", help=f"exit with {COPIES_FOUND} if {leak}{UNREAD}")
         add_duplicate_options(own, name == "split")
     elif name != "init":
         for kind in ("content", "motion"):
@@ -202,17 +206,20 @@ def _add_outcome_options(own: Parser, name: str) -> None:
     if name in ("audit", "content", "compare", *BEFORE_TRAINING):
         result = {"audit": "verdict, with a list of copies,", "content": "matches", "compare": "matches"}.get(name, "result")
         own.add_argument("--json", action="store_true", help=f"print the {result} as JSON, and all else to stderr")
-        own.add_argument("--fail-on-copies", action="store_true", help=f"exit with {COPIES_FOUND} if a copy is verified")
+        unread = "" if name == "compare" else UNREAD
+        own.add_argument(
+            "--fail-on-copies", action="store_true", help=f"exit with {COPIES_FOUND} if a copy is verified{unread}"
+        )
     if name in ("audit", "content"):
         own.add_argument(
             "--fail-on-memorized",
             action="store_true",
-            help=f"exit with {COPIES_FOUND} if the answer on content is memorized",
+            help=f"exit with {COPIES_FOUND} if the answer on content is memorized{UNREAD}",
         )
         own.add_argument(
             "--fail-on-inconclusive",
             action="store_true",
-            help=f"exit with {COPIES_FOUND} if a model's answer is inconclusive, as when many files cannot be read, "
+            help=f"exit with {COPIES_FOUND} if a model's answer is inconclusive, "
             "or if only its motion or regions are memorized",
         )
 

@@ -15,7 +15,7 @@ import shutil
 import sys
 import tempfile
 from argparse import Namespace
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from itertools import pairwise, takewhile
 from pathlib import Path
@@ -133,9 +133,21 @@ def _run(given: Namespace) -> int:
     if given.command in BEFORE_TRAINING:
         answer = json.loads((_results_of(call) / f"{given.command}.json").read_text(encoding="utf-8"))
         has_copies = answer["leaks"] or any(answer.get("duplicates", answer)[key] for key in ("n_duplicates", "n_leaks"))
-        return _end(given, answer, has_copies) or COPIES_FOUND * bool(given.fail_on_leaks and answer["leaks"])
+        is_unread = _is_mostly_unread(answer.get("duplicates", answer))
+        may_leak = bool(answer["leaks"]) or is_unread
+        return _end(given, answer, has_copies or is_unread) or COPIES_FOUND * (given.fail_on_leaks and may_leak)
     root = _results_of(call)
     return _end_audit(given, root, _has_failed(given, root))
+
+
+def _is_mostly_unread(duplicates: Mapping[str, Any]) -> bool:
+    """Whether duplicates.json has a set of which most items were not read. A folder to be cleaned may well hold some junk."""
+    from .._audit.decide.answers import MOST
+    from .._base.clip_table import USABLE
+
+    unread = [item["set"] for item in duplicates["not_compared"] if item["status"] not in USABLE]
+    n_first = unread.count("training")
+    return n_first > MOST * duplicates["n_items"] or len(unread) - n_first > MOST * duplicates["n_against"]
 
 
 def _follow(given: Namespace) -> int:
@@ -144,6 +156,7 @@ def _follow(given: Namespace) -> int:
     stop = Stop()
     with stop.listening(), Start(given) as start:
         gc.disable()  # the imported modules hold no garbage, and every update would search them for it
+        from .._audit.report.outcome import missing_parts
         from .._tools.follow.failing import stops_training
         from .._tools.follow.loop import Follower
         from .._workflow.setup.folder_audit import run_of
@@ -160,9 +173,11 @@ def _follow(given: Namespace) -> int:
         has_compared = follower.run(has_failed)
         if not has_compared or follower.verdict is None:
             return 1 if follower.verdict else 130
-        # An early answer is often inconclusive, so only the last one counts.
-        is_unclear = given.fail_on_inconclusive and _is_inconclusive(follower.verdict["models"].values())
-        return _end_audit(given, follower.root, has_failed() or is_unclear)
+        # An early answer is often inconclusive, and one broken file is much of the first samples. So only the last one counts.
+        (model,) = follower.verdict["models"].values()
+        is_unclear = given.fail_on_inconclusive and _is_inconclusive([model])
+        is_unread = (given.fail_on_copies or given.fail_on_memorized) and bool(missing_parts(follower.verdict, model))
+        return _end_audit(given, follower.root, has_failed() or is_unclear or is_unread)
 
 
 def _end_audit(given: Namespace, root: Path, has_failed: bool) -> int:
@@ -181,8 +196,16 @@ def _has_failed(given: Namespace, root: Path) -> bool:
         (given.fail_on_copies and has_copies)
         # Single samples may be false positives, so this option asks for the answer on the whole model.
         or (given.fail_on_memorized and any(model["content"]["answer"] == "replays" for model in models))
+        or ((given.fail_on_copies or given.fail_on_memorized) and any(map(_has_seen_too_little, models)))
         or (given.fail_on_inconclusive and _is_inconclusive(models))
     )
+
+
+def _has_seen_too_little(model: ModelVerdict) -> bool:
+    """Whether too many samples or training items are missing, or even all. Finding no copy then says nothing."""
+    from .._audit.decide.rules import no_score, too_much_missing
+
+    return model["content"]["rule"] in (no_score.__name__, too_much_missing.__name__)
 
 
 def _is_inconclusive(models: Iterable[ModelVerdict]) -> bool:

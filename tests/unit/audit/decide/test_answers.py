@@ -73,6 +73,12 @@ def test_what_is_missing_beyond_the_stated_share_is_named():
     assert len(lacking_parts({}, 0, 0, RULE)) == 2
 
 
+@pytest.mark.parametrize(("lost", "allowed", "expected"), [(20, 0.1, 0), (21, 0.1, 1), (30, 0.8, 0)])
+def test_most_samples_may_not_be_missing_although_each_prompt_has_one(lost, allowed, expected):
+    unusable = {"generated": {"n": lost, "of": 40, "status": "undecodable", "cause": "empty file"}}
+    assert len(lacking_parts({"ok": 9}, 0, 10, AnswerRule(0.1, allowed), unusable)) == expected
+
+
 def test_a_rule_outside_its_range_is_refused():
     refused(lambda: AnswerRule(margin=1.5, missing=0.1), "margin", "0..1", "1.5")
 

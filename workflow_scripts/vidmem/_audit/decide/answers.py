@@ -25,6 +25,8 @@ WORDS: dict[AnswerWord, str] = {
     UNDEFINED: UNDEFINED,
 }
 """Answer -> its words in a summary."""
+MOST = 0.5
+"""If more than this share of a set cannot be read, finding nothing in the rest clears nothing."""
 SIZE_FACTORS = tuple(1.2**step for step in range(1, 40))
 """Factors by which `enough_clips` tries to enlarge an audit. They rise in steps of 20 % to about a thousand."""
 
@@ -125,13 +127,15 @@ def lacking_parts(
     lacking = []
     if absent > rule.missing * listed or not listed:
         lacking.append(f"{absent} of {listed} training items could not be compared{cause_of(unusable.get('training'))}")
+    samples = unusable.get("generated")
     if failed > rule.missing * prompts or not prompts:
-        samples = unusable.get("generated")
         n_lost, n_samples = (samples["n"], samples["of"]) if samples else (failed, prompts)
         lost = f"{n_lost} of {n_samples} samples could not be compared"
         if prompted:
             lost = f"{failed} of {prompts} prompts produced no sample"
-        lacking.append(f"{lost}{cause_of(unusable.get('generated'))}")
+        lacking.append(f"{lost}{cause_of(samples)}")
+    elif samples and samples["n"] > max(rule.missing, MOST) * samples["of"]:  # one sample keeps its prompt from failing
+        lacking.append(f"{samples['n']} of {samples['of']} samples could not be compared{cause_of(samples)}")
     return lacking
 
 
