@@ -63,6 +63,7 @@ rule collection:
 rule show_literature:
     input:
         literature_files(),
+        weights=weights_of(audit.descriptor_weights),
     output:
         multiext(f"{audit.root}/literature", ".md", ".tex"),
         table=f"{audit.root}/literature.csv",
@@ -72,7 +73,7 @@ rule show_literature:
     benchmark:
         f"{audit.root}/benchmarks/show_literature.tsv"
     conda:
-        "../envs/media.yaml"
+        DESCRIPTOR_ENVIRONMENT
     threads: threads_of("show_literature", share_of_cores(1))
     resources:
         **resources_of("show_literature"),

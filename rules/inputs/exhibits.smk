@@ -189,7 +189,7 @@ def content_files():
 def literature_files():
     """Files that the numbers of other papers are made of. They need no threshold, and no verified sample."""
     return [
-        *audit.lists("frames", GENERATED),
+        *audit.lists("frames", GENERATED + REAL),
         *audit.lists("content", REAL),
         *parts_of("matches", GENERATED, "content.parquet"),
         *parts_of("negatives", audit.whole, "parquet"),

@@ -81,6 +81,37 @@ def test_samples_steps_and_real_items_have_the_numbers_of_the_reference(tmp_path
     assert not (tmp_path / "results/samples/verdict.json").exists()
 
 
+def test_images_are_searched_exactly_although_their_audit_has_a_first_pass(tmp_path, sets):
+    for side, n_kept in (("training", 5), ("held-out", 2), ("samples", 3)):
+        for file in sorted((tmp_path / side).iterdir())[n_kept:]:
+            file.unlink()
+    tables = []
+    for name, option in (("first", "--first-pass"), ("plain", "--no-first-pass")):
+        ended = command(tmp_path, "literature", *FOLDERS, "--name", name, option, "--cores", "1")
+        assert ended.returncode == 0, ended.stderr[-3000:]
+        tables.append(pd.read_csv(tmp_path / f"results/{name}/literature.csv"))
+    assert set(tables[0]["search"]) == {"exact"}
+    pd.testing.assert_frame_equal(*tables, atol=1e-4)
+
+
+@pytest.mark.slow
+def test_videos_get_the_scores_of_an_audit_without_a_first_pass(tmp_path, sets):
+    for side, film, starts in (
+        ("films", "one", (0, 4)),
+        ("films", "two", (0,)),
+        ("made", "other", (0,)),
+        ("made", "one", (1,)),
+    ):
+        for start in starts:
+            write(tmp_path / f"{side}/{film}{start}.mp4", seconds(film, start, start + 1.5))
+    tables = []
+    for name, option in (("first", "--first-pass"), ("plain", "--no-first-pass")):
+        ended = command(tmp_path, "literature", "--training", "films", "--generated", "made", "--name", name, option, "-c1")
+        assert ended.returncode == 0, ended.stderr[-3000:]
+        tables.append(pd.read_csv(tmp_path / f"results/{name}/literature.csv"))
+    pd.testing.assert_frame_equal(*tables, atol=1e-4)
+
+
 @pytest.mark.slow
 def test_another_size_has_a_reason_until_the_corpus_states_that_of_the_samples(tmp_path, sets):
     Image.fromarray(sets["training"][0].repeat(2, 0).repeat(2, 1)).save(tmp_path / "training/training0.png")

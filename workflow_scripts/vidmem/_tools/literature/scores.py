@@ -34,13 +34,12 @@ def stated_sources(run: Results, corpus: str) -> Sources:
 
 
 def sample_scores(run: Results, model: str) -> pd.Series:
-    """Clip id -> best score; NaN for a sample that was not compared."""
-    matches = run.parts(f"matches/generated-{model}/*.content.parquet")
-    return _best(matches).reindex(run.clips(f"generated-{model}")["clip_id"])
+    """Clip id -> best score, only of the samples that were compared."""
+    return _best(run.parts(f"matches/generated-{model}/*.content.parquet"))
 
 
 def real_scores(run: Results, corpus: str) -> dict[str, pd.Series]:
-    """The same for the held-out items, and for the training items of the baseline, each among the other sources."""
+    """The same for the held-out items, and the training items of the baseline, each among the other sources; NaN for none."""
     sources = run.sources(corpus)
     if not run.files(f"negatives/{corpus}/*.parquet"):
         items, matches = _search_stored(run, corpus)

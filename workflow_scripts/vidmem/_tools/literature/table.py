@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator
+from contextlib import nullcontext
 from pathlib import Path
 from typing import Any, Literal
 
@@ -23,11 +24,11 @@ from ..._listing.trainers.sample_names import names_setting, read_sample_names
 from ..._metrics.literature import PIXEL_RULES, dataset_similarity
 from ..._records.outputs.tools import LITERATURE
 from ...errors import VidmemError
+from .full_search import EXACT, SettingsOf, full_config, fully_searched
 from .images import size_words
 from .pixels import PixelSearch, Side, search_pixels
 from .scores import HELD_OUT, SAMPLES, TRAINING, real_scores, sample_scores
 
-EXACT = "exact"
 SSCD_RATE = "sscd_above_half"
 RATES = [*PIXEL_RULES, SSCD_RATE]
 IMAGE_COUNTS = [*(f"{rule}_distinct" for rule in PIXEL_RULES), "n_images", "n_training_images"]
@@ -35,13 +36,13 @@ COLUMNS = LITERATURE.names
 OPTIONAL_INTEGERS = ["step", "epoch", "n_resized", *(f"{rate}_count" for rate in RATES), *IMAGE_COUNTS]
 
 
-def literature_table(run: Results) -> pd.DataFrame:
+def literature_table(run: Results, settings_of: SettingsOf) -> pd.DataFrame:
     """A table of COLUMNS and `reason_code`. A number that is not defined is missing, and `reason` says why.
 
     Raises:
         VidmemError: nothing was compared, and no unread file explains it; or an image cannot be read again.
     """
-    rows = [row for corpus in run.corpora for row in _rows_of_corpus(run, corpus)]
+    rows = [row for corpus in run.corpora for row in _rows_of_corpus(run, corpus, settings_of)]
     table = pd.DataFrame(rows, columns=COLUMNS).astype(dict.fromkeys(OPTIONAL_INTEGERS, "Int64"))
     table = table.assign(**reason_columns([row["reason"] for row in rows]))
     samples = table[table["set"] == SAMPLES]
@@ -51,13 +52,17 @@ def literature_table(run: Results) -> pd.DataFrame:
     return table
 
 
-def _rows_of_corpus(run: Results, corpus: str) -> Iterator[dict[str, Any]]:
+def _rows_of_corpus(run: Results, corpus: str, settings_of: SettingsOf) -> Iterator[dict[str, Any]]:
     about = _about_corpus(run, corpus)
-    models = [name for name, model in run.models.items() if model["corpus"] == corpus]
-    scores = {Side(model, SAMPLES): sample_scores(run, model) for model in models}
+    with fully_searched(run, corpus, settings_of) if about["n_training"] else nullcontext(run) as searched:
+        scores = {
+            Side(model, SAMPLES): sample_scores(searched, model).reindex(run.clips(f"generated-{model}")["clip_id"])
+            for model in run.models_on(corpus)
+        }
+        if about["n_training"]:
+            scores |= {Side("", name): of_set for name, of_set in real_scores(searched, corpus).items()}
     pixels = PixelSearch()
     if about["n_training"]:
-        scores |= {Side("", name): of_set for name, of_set in real_scores(run, corpus).items()}
         pixels = search_pixels(run, corpus, {side: list(of_side.dropna().index) for side, of_side in scores.items()})
     for side, of_side in scores.items():
         about_side = (
@@ -107,13 +112,11 @@ def _not_read(run: Results, corpus: str, side: Side) -> Iterator[str]:
 
 def _search_of(run: Results, corpus: str, side: Side) -> str:
     """How the search differs from a product of all frames' descriptors; EXACT if it does not."""
-    audit = Audit(dict(run.settings))
+    audit = Audit(full_config(run, corpus))
     name = f"corpus-{corpus}"
     sets = [name, f"generated-{side.model}"] if side.model else [name]
     model = run.settings["models"].get(side.model, {})
     differences = {
-        "first pass": audit.stored_preset_of(name) != audit.preset_of(name),
-        "index": audit.config["search"]["method"] != EXACT,
         "refined": audit.whole,
         "windows": not audit.whole and any(run.clip_shards(one).has_videos for one in sets),
         "without given frames": model.get("first_frames") or model.get("first_frame"),

@@ -297,8 +297,8 @@ rules:
   show_mitigation: {min_mb: 3000}
   show_inversion: {min_mb: 3000, seconds: {job: 2.0}}
   show_literature:
-    {when: [on_request], threads: [4, 16], scans: true, min_mb: 3000,
-     seconds: {job: 3.0, samples: 0.5, samples * corpus_keyframes * compare_content: 4},
+    {when: [on_request], gpu: [pairs], threads: [4, 16], scans: true, min_mb: 3000,
+     seconds: {job: 3.0, samples: 0.5, samples * corpus_keyframes * compare_content: 4, whole * corpus_keyframes * refine: 2},
      memory_mb: *scan_mb}
   save_clips: {wildcard: model, sets: [generated], seconds: *table_s, memory_mb: *table_mb}
   find:  # of a video of ten seconds
