@@ -25,7 +25,8 @@ def extracted(root, pattern):
 def check_answer(root, printed, n_searched):
     model = json.loads((root / "verdict.json").read_text())["models"]["modelscope"]
     assert model["coverage"]["part"]["share"] == n_searched / 400
-    assert model["content"]["text"].startswith("In the searched part alone")
+    assert model["content"]["answer"] != "no evidence"
+    assert model["content"]["rule"] == "unsearched_seconds" or model["content"]["text"].startswith("In the searched part alone")
     texts = [(root / name).read_text() for name in ("content.txt", "statement.md", "report.html", f"tables/{TABLES[1]}.md")]
     for text in (printed, model["content"]["reason"], *texts):
         assert f"of the training data ({n_searched} of 400 items) was searched" in " ".join(text.split())

@@ -58,6 +58,7 @@ CASES = [
     ("held_out_copies", INCONCLUSIVE, rows_of(200, copy=6), held_out(100, 3), {}),
     ("broken_samples", INCONCLUSIVE, rows_of(100), held_out(100), {"doubt": "noise"}),
     ("unsplit_sheets", INCONCLUSIVE, rows_of(100), held_out(100), {"unsplit": "a.png was not split"}),
+    ("unsearched_seconds", INCONCLUSIVE, rows_of(100), held_out(100), {"unsearched": "only 2 of 6 s were compared"}),
     ("unread_data", INCONCLUSIVE, rows_of(100), held_out(100), {"unread": "3 files were not read"}),
     ("untested_pairs", INCONCLUSIVE, rows_of(100, untested=1), held_out(100, flagged=1), {}),
     ("no_baseline", INCONCLUSIVE, rows_of(10, flagged=1), [], {}),

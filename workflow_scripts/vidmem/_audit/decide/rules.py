@@ -27,6 +27,7 @@ MIN_STATED_P = 1e-4
 """A smaller p value of the closest copy is not spelled out, because it says more of the assumed tail than of the data."""
 OWN_PROMPTS = "that bound holds if each sample has its own prompt"
 GRID_REMEDY = "State the rows and columns as in --grid 3x4, or --grid none for single samples."
+SEARCH_REMEDY = "Search all of it: with coverage: whole, all training items, and a longest_video_s that no video exceeds."
 REVIEW_REMEDY = "Look at these pairs in the report, decide on them there, and run again with --labels."
 
 
@@ -38,6 +39,7 @@ class Circumstances:
         why_undefined: why no sample can have a score, where more is known than that none has.
         missing: too many training items could not be compared, or too many prompts produced no sample.
         unread: files or seconds that may hold a match were not read.
+        unsearched: how much was compared, if the settings left seconds or training items out of the search.
         unsplit: sheets of several samples were compared as one.
         doubt: why the samples may be broken.
         margin: the memorization rate that the user wants to have ruled out; None if they stated none.
@@ -51,6 +53,7 @@ class Circumstances:
     why_undefined: str = ""
     missing: str = ""
     unread: str = ""
+    unsearched: str = ""
     unsplit: str = ""
     doubt: str = ""
     margin: float | None = None
@@ -323,6 +326,13 @@ def no_bound(evidence: Evidence, _: Circumstances) -> Grounds | None:
     return None
 
 
+def unsearched_seconds(_: Evidence, circumstances: Circumstances) -> Grounds | None:
+    """The settings left seconds of the training data or of the samples out. Even an exact copy there would not be found."""
+    if circumstances.unsearched:
+        return Grounds(f"nothing was found beyond chance, but {circumstances.unsearched}", remedy=SEARCH_REMEDY)
+    return None
+
+
 def margin_missed(evidence: Evidence, circumstances: Circumstances) -> Grounds | None:
     """The user has stated a memorization rate to rule out, and the bound is higher."""
     margin = circumstances.margin
@@ -375,6 +385,7 @@ RULES: Sequence[tuple[Callable[[Evidence, Circumstances], Grounds | None], Answe
     (unknown_sources, INCONCLUSIVE),
     (frequent_matches, INCONCLUSIVE),
     (no_bound, INCONCLUSIVE),
+    (unsearched_seconds, INCONCLUSIVE),
     (margin_missed, INCONCLUSIVE),
 )
 """The rules in their order, each with its answer. If none applies, `nothing_found` gives 'no evidence'."""

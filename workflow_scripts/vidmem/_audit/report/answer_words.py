@@ -35,7 +35,9 @@ BENCHMARK_METRIC = "cofs"
 AMONG_FEW = "Expect it to miss about a third of the motions that a model copies."
 AMONG_MANY = "Among this many training videos, expect it to miss about half of the motions that a model copies."
 """The recall of that metric, which docs/reference/methods/motion.md measures."""
-_ABOUT_THE_DATA = [
+_UNSEARCHED = rules.unsearched_seconds.__name__
+"""The rule whose grounds say themselves what was not searched."""
+_ABOUT_THE_DATA = [_UNSEARCHED] + [
     rule.__name__ for rule in (rules.too_much_missing, rules.broken_samples, rules.unread_data, rules.unsplit_sheets)
 ]
 """The rules whose grounds lie in the data, and so are the same by every kind."""
@@ -47,7 +49,7 @@ _ABOUT_THE_DATA = [
 def stored_reason(answer: rules.Answer, definition: Definition, coverage: Coverage | None) -> str:
     """The key `reason` of an answer: its grounds, and what was not searched, as a part of a sentence."""
     parts = [answer.grounds.reason]
-    if coverage and answer.word != UNDEFINED:
+    if coverage and answer.word != UNDEFINED and answer.rule != _UNSEARCHED:
         parts.append(unread(coverage))
         if "part" in coverage:
             parts.append(f"only {searched_share(coverage['part'])} was searched")
@@ -59,7 +61,7 @@ def stored_reason(answer: rules.Answer, definition: Definition, coverage: Covera
 def stored_text(answer: rules.Answer, definition: Definition, coverage: Coverage | None, recall_text: str) -> str:
     """The key `text` of an answer: its grounds in sentences, and then what limits it. `recall_text` may be ''."""
     text = sentence(answer.grounds.reason)
-    if coverage and "part" in coverage and answer.word != UNDEFINED:
+    if coverage and "part" in coverage and answer.word != UNDEFINED and answer.rule != _UNSEARCHED:
         text = f"In the searched part alone: {text}"  # a bound on the rate holds for nothing else
     return " ".join(filter(None, (text, ONLY_PAIRS * has_only_pairs(definition), recall_text)))
 

@@ -37,7 +37,7 @@ from .clip_counts import count_unusable
 from .corpus_counts import CorpusCounts
 from .digests import digest_of_clips, samples_identity
 from .first_frame_matches import first_frame_matches
-from .phrases import SIDES, lost_seconds, unread_files, unsplit_files
+from .phrases import SIDES, lost_seconds, unread_files, unsearched, unsplit_files
 from .rate_tables import HELD_OUT
 from .region_places import with_region
 
@@ -260,6 +260,7 @@ def _circumstances(evidence: Evidence, results: ModelResults) -> Circumstances:
         why_undefined=why_undefined,
         missing="; ".join(missing),
         unread="; ".join(lost_seconds(results.coverage, rule.missing, evidence.kind)),
+        unsearched=unsearched(results.coverage),
         unsplit=unsplit_files(results.coverage),
         doubt=results.doubt,
         margin=rule.margin if rule.enforce_margin else None,

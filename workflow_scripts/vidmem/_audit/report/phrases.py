@@ -38,6 +38,8 @@ WIDTH = 80
 """Columns of the terminal."""
 MOMENT_S = 0.3
 """A match that is shorter than this, in seconds, is a frame or two. It is told as a moment."""
+ROUNDING_S = 0.05
+"""Seconds by which the rounded sums of a coverage may disagree."""
 
 
 def wrapped(text: str, first: str = "", further: str = "  ") -> list[str]:
@@ -142,6 +144,26 @@ def unread(coverage: Coverage) -> str:
         return ""
     text = f"only {' and '.join(parts)} were compared"
     return text if coverage["mode"] == "whole" else f"{text} ({coverage.get('why', 'coverage: whole compares all')})"
+
+
+def unsearched(coverage: Coverage | None) -> str:
+    """How much was compared, as a part of a reason, if the settings left something out; '' if they did not."""
+    if not coverage:
+        return ""
+    sides = [seconds_compared(coverage[name], what) for name, what in SIDES.items() if _has_unsearched(coverage[name])]
+    parts = [f"only {' and '.join(sides)} were compared"] if sides else []
+    if (part := coverage.get("part")) and part["n_searched"] < part["n_listed"]:
+        parts.append(f"only {searched_share(part)} was searched")
+    return ", and ".join(parts)
+
+
+def _has_unsearched(side: SideCoverage) -> bool:
+    """Seconds that were lost to damage do not count here; see lost_seconds. An estimate may have missed a long video."""
+    if side["present_s"] is None or "estimated" in side:
+        return True
+    # A video that states no length has only the seconds that were read, even if the limit has cut it off.
+    has_cut_video = any(video["compared_s"] >= video["present_s"] for video in side.get("partial", ()))
+    return has_cut_video or side["compared_s"] + side["lost_s"] < side["present_s"] - ROUNDING_S
 
 
 def part_of(model: ModelVerdict) -> SearchedPart | None:
