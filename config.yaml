@@ -3,6 +3,7 @@
 run: default
 seed: 0
 device: auto
+coverage: windows  # the reference models were trained on the first frames of each video
 shards: 2
 sample_shards: 1  # with so few samples, more shards would cost more to start than to run
 
@@ -72,7 +73,7 @@ descriptors: {preset: sscd-160}
 flow: {estimator: dis, side: 256, grid: 64}
 
 # Fixed thresholds, as in the papers, and WOFS-k, because COFS misses copies in samples as short as these (half a second).
-# For your own model, take the recommended settings of configs/your-model.yaml: COFS, and calibrated thresholds.
+# For your own model, leave these keys out: the defaults are COFS, and calibrated thresholds.
 content: {metric: gsscd, threshold: 0.5, samples: any}
 motion:
   metric: wofs_k

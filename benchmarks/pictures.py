@@ -36,7 +36,12 @@ def write_pictures(data: Path, folder: Path, size: int) -> Path:
                source | {"name": "test", "path": "test.parquet", "split": "heldout"}]  # fmt: skip
     shape = {"frames": 1, "size": [32, 32]}
     model = shape | {"kind": "files", "corpus": "pictures", "path": "made", "captions": "none"}
-    config = {"run": "pictures", "corpora": {"pictures": shape | {"sources": sources}}, "models": {"made": model}}
+    config = {
+        "run": "pictures",
+        "content": {"threshold": 0.5},
+        "corpora": {"pictures": shape | {"sources": sources}},
+        "models": {"made": model},
+    }
     (folder / "audit.yaml").write_text(json.dumps(config))  # which is YAML, too
     return folder / "audit.yaml"
 

@@ -2,6 +2,9 @@
 #   snakemake --cores all --configfile benchmarks/samplers.yaml
 # benchmarks/README.md has what one run found.
 run: samplers
+# The settings of the published results.
+coverage: windows
+motion: {metric: wofs_k, threshold: 0.5}
 shards: 2
 sample_shards: 1
 
@@ -21,6 +24,7 @@ models:
     pipeline: TextToVideoSDPipeline
     path: ../reference_models/text-to-video
     prompts: {splits: [member, heldout, image]}
+    samples: 1
     steps: 10
     guidance: 1.5
     frames: 8

@@ -2,6 +2,7 @@
 # ../data/cifar10-repeated/pictures.csv lists twelve training images; its column copies counts their near-duplicates in training.
 run: ddpm-cifar10-inversions
 preset: standard
+coverage: windows
 
 corpora:
   repeated:

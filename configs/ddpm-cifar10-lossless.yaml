@@ -36,4 +36,5 @@ models:
     batch: 50
 
 content: {threshold: calibrated}
+controls: {clips: 40, twins: 40, camera: 45, scenes: 48}
 estimate: {clips: {cifar10: 52000}, heldout: {cifar10: 2000}}

@@ -2,6 +2,9 @@
 # It needs CIFAR-10 as Parquet with an image column, as on the Hub: train.parquet and test.parquet in ../data/cifar10.
 run: ddpm-cifar10
 preset: standard
+# The settings of the published results.
+coverage: windows
+controls: {clips: 40, twins: 40, camera: 45, scenes: 48}
 
 corpora:
   cifar10:

@@ -3,6 +3,11 @@
 # Choices tuned on the shipped model are evaluated here. Results and further commands: benchmarks/studies/detection.
 run: detection-study
 preset: standard
+# The settings of the published results.
+coverage: windows
+content: {threshold: 0.5}
+motion: {metric: wofs_k, threshold: 0.5}
+controls: {clips: 40, twins: 40, camera: 45, scenes: 48}
 seed: 1
 shards: 2
 

@@ -3,6 +3,11 @@
 # Results: benchmarks/studies/invmm-factors.
 run: invmm-factors
 preset: standard
+# The settings of the published results.
+coverage: windows
+content: {threshold: 0.5}
+motion: {metric: wofs_k, threshold: 0.5}
+controls: {clips: 40, twins: 40, camera: 45, scenes: 48}
 seed: 0
 
 corpora:

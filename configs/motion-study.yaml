@@ -3,6 +3,7 @@
 #   python benchmarks/motion_study.py results/motion-study
 # The model is not shipped: the first run trains it.
 run: motion-study
+coverage: windows
 seed: 0
 shards: 2
 sample_shards: 1

@@ -5,6 +5,7 @@
 # docs/reference/papers.md maps tables and figures to files, and lists the differences from the paper.
 run: paper-image
 preset: paper-image
+coverage: windows
 seed: 0
 device: cuda
 sample_shards: 16  # each inversion runs as so many jobs

@@ -5,6 +5,9 @@
 #   vidmem configs/regions.yaml
 run: regions
 preset: standard
+coverage: windows
+content: {threshold: 0.5}
+motion: {metric: wofs_k, threshold: 0.5}
 shards: 2
 corpora:
   sharp:

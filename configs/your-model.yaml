@@ -30,11 +30,6 @@ models:
 # Detection needs non-memorized prompts as negatives: at least 100 for the guard's false-positive rate of 1 %.
 # Each costs the first two denoising steps.
 detection: {negatives: {file: default/negative_prompts.yaml, count: 240}}
-# Thresholds for a false-positive rate of 1 % on real data. That takes 100 items; with fewer, 0.5 is used and the report says so.
-# Delete these three lines to take the metrics and thresholds of a paper's preset.
-content: {threshold: calibrated}
-motion: {metric: cofs, threshold: calibrated}
-calibration: {otherwise: 0.5}
 # A closed model instead: {kind: files, corpus: mine, path: samples}, a folder or a list with the columns path and prompt.
 # For faster, approximate searches of millions of frames, use an index (docs/reference/methods/search.md):
 # search: {method: index, index: "IVF2048,PQ128x4", parameters: nprobe=1024}

@@ -137,9 +137,11 @@ def _preset_table(presets: Config, keys: list[Key]) -> str:
     rows = []
     for key in keys:
         section, _, name = key.path.partition(".")
-        cells = [_code(values[section][name]) if name in values.get(section, {}) else "" for values in presets.values()]
-        if any(cells):
-            rows.append([_code(key.path), _code(key.schema["default"]), *cells[1:]])
+        stated = [values.get(section, {}) if name else values for values in presets.values()]
+        cells = [_code(own[name or section]) if (name or section) in own else "" for own in stated]
+        if any(cells) and (name or key.leaf):
+            default = _code(key.schema["default"]) if "default" in key.schema else "by the data"
+            rows.append([_code(key.path), default, *cells[1:]])
     return table(["key", *map(_code, presets)], rows)
 
 

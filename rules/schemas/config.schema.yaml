@@ -23,15 +23,15 @@ properties:
     default: auto
   coverage:
     description: >-
-      whole searches every video in full, on both sides (docs/reference/methods/whole-videos.md). windows, the default,
-      compares only the first corpora.<name>.frames frames.
+      whole searches every video in full, on both sides (docs/reference/methods/whole-videos.md). windows compares only the
+      first corpora.<name>.frames frames, so it cannot clear a model. The default is whole, except for images of one shape.
     enum: [whole, windows]
   first_pass:
     expert: true
     description: >-
       true scans whole videos at a small size, and scores the best matches at full size (docs/reference/methods/first-pass.md).
-      auto does so unless a descriptor, the flow or a paper's preset is stated. The default is false. An audit of folders
-      sets auto from 20 minutes of training video.
+      auto does so unless a descriptor, the flow or a paper's preset is stated. The default is auto from 20 minutes of
+      training video, and false below.
     enum: [auto, true, false]
   training_sources:
     expert: true
@@ -49,7 +49,7 @@ properties:
     minLength: 1
   longest_video_s:
     expert: true
-    description: Maximum seconds read per video, 14400 by default. Longer videos are reported.
+    description: Maximum seconds read per video, 14400 by default. A longer video prevents the answer no evidence.
     type: number
     exclusiveMinimum: 0
   shards:
@@ -118,7 +118,7 @@ properties:
     expert: true
     description: >-
       With all, a new audit also computes descriptors on its GPUs (sscd-288-gpu), with a shard for each unless shards is stated.
-      Later runs keep this layout.
+      Later runs keep this layout. It is the default, unless descriptors.preset or a paper's preset is stated.
     enum: [all]
   motion: {$ref: sections/motion.yaml}
   regions: {$ref: sections/regions.yaml}
@@ -207,7 +207,7 @@ $defs:
     minimum: 0
     maximum: 1
     pattern: "^calibrated$"
-    default: 0.5
+    default: calibrated
   samples:
     description: Whether any or every sample must reach the threshold for its prompt to count.
     enum: [any, every]
@@ -306,7 +306,7 @@ $defs:
   function:
     description: >-
       A function that returns the model, such as vidmem.wrap(...). The key path then names its Python file, which the jobs run.
-      For a wrapped model, pipeline is WrappedPipeline. Its guidance is 1 by default.
+      For a wrapped model, pipeline is WrappedPipeline.
     type: string
     pattern: "^[A-Za-z_][A-Za-z0-9_]*$"
   revision:

@@ -1,5 +1,9 @@
 # An adapter that was trained on twelve held-out clips of the default corpus, upon the reference model: it replays them, the model does not.
 run: adapted
+coverage: windows
+content: {threshold: 0.5}
+motion: {metric: wofs_k, threshold: 0.5}
+controls: {clips: 40, twins: 40, camera: 45, scenes: 48}
 shards: 1
 sample_shards: 1
 

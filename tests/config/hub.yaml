@@ -1,5 +1,8 @@
 # A public model by name, and pictures of CIFAR-10 (Krizhevsky 2009): 40 that it was trained on, and 80 that it was not.
 run: hub
+content: {threshold: 0.5}
+motion: {metric: wofs_k, threshold: 0.5}
+controls: {clips: 40, twins: 40, camera: 45, scenes: 48}
 shards: 1
 corpora:
   cifar10:

@@ -1,6 +1,7 @@
 # configs/paper-image.yaml on data sets and random checkpoints of tests/support/small_data.py: the same keys, smaller numbers.
 run: paper-image
 preset: standard
+coverage: windows
 seed: 0
 device: auto
 shards: 1

@@ -1,5 +1,8 @@
 # A whole audit, tiny: every rule runs.
 run: smoke
+coverage: windows
+content: {threshold: 0.5}
+motion: {metric: wofs_k, threshold: 0.5}
 seed: 0
 device: auto
 shards: 1

@@ -22,6 +22,3 @@ models:
     size: [32, 32]
     steps: 2
 detection: {negatives: {file: ../../configs/default/negative_prompts.yaml, count: 3}}
-content: {threshold: calibrated}
-motion: {metric: cofs, threshold: calibrated}
-calibration: {otherwise: 0.5}

@@ -194,6 +194,8 @@ def tiny(schema, tmp_path):
     given = {
         "run": "tiny",
         "shards": 2,
+        "content": {"threshold": 0.5},
+        "motion": {"metric": "wofs_k", "threshold": 0.5},
         "corpora": {"own": {"frames": 6, "size": [32, 16], "sources": [
             {"name": "clips", "kind": "list", "path": str(tmp_path / "clips.csv")}]}},
         "models": {"net": {"kind": "diffusers", "corpus": "own", "pipeline": "TextToVideoSDPipeline", "path": "./net",

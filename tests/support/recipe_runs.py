@@ -37,6 +37,8 @@ COMMON = {
     "sample_shards": 1,
     # This network computes with floats. The int8 kernels of the default network differ between CPUs.
     "descriptors": {"preset": "sscd-distilled-160"},
+    "content": {"threshold": 0.5},
+    "motion": {"metric": "wofs_k", "threshold": 0.5},
     "models": {"supplied": {"kind": "files", "corpus": "tiny", "path": "samples.csv"}},
 }
 INVERSION = {
@@ -131,7 +133,7 @@ def run_windows(project: Path) -> Path:
         "corpora": {"tiny": CORPUS, "streamed": CORPUS | {"keep_frames": False}},
         "models": COMMON["models"] | official,
         "inversions": {"stills": INVERSION},
-        "motion": {"metric": "ofs_k", "filter": {"affine": None}},  # else all this motion counts as a camera's
+        "motion": {"metric": "ofs_k", "threshold": 0.5, "filter": {"affine": None}},  # else all this motion is a camera's
         "search": {"method": "index", "index": "IVF1,Flat", "parameters": "nprobe=1", "gpu": False},
         "train": {
             "corpus": "tiny",

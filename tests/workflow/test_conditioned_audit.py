@@ -14,7 +14,13 @@ from long_videos import seconds, write
 from vidmem._listing.own_layouts import list_folder
 from workflow_helpers import ROOT
 
-FEW = {"shards": 1, "controls": {"clips": 0, "twins": 0, "camera": 0, "scenes": 0}}
+FEW = {
+    "shards": 1,
+    "coverage": "windows",
+    "content": {"threshold": 0.5},
+    "motion": {"metric": "wofs_k", "threshold": 0.5},
+    "controls": {"clips": 0, "twins": 0, "camera": 0, "scenes": 0},
+}
 SOURCE = {"kind": "folder", "captions": "none", "split": "member"}
 
 

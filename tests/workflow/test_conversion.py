@@ -31,7 +31,7 @@ def model_of(layout, folder):
     beside = {"unconditional": 2}
     if layout == "lavie":
         checkpoint["base"] = f"./{save_base(folder / 'base').name}"
-        beside = {"prompts": {"limit": 2}}
+        beside = {"prompts": {"limit": 2}, "samples": 1}
     common = {"kind": "diffusers", "corpus": "film", "frames": 8, "steps": 2, "size": list(SIZES[pipeline])}
     return {"pipeline": pipeline, "checkpoint": checkpoint, **common, **beside}
 

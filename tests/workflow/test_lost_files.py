@@ -44,7 +44,7 @@ def emptied(project, root):
     source = {"name": "pictures", "kind": "parquet", "repository": "org/set", "revision": COMMIT, "path": "data"}
     config["corpora"] = {"hub": {"frames": 1, "size": [32, 32], "sources": [source]}}
     pipeline = {"kind": "diffusers", "pipeline": "StableDiffusionPipeline", "path": "org/net", "revision": COMMIT}
-    config["models"] = {"net": pipeline | {"corpus": "hub", "size": [32, 32], "steps": 1}}
+    config["models"] = {"net": pipeline | {"corpus": "hub", "size": [32, 32], "steps": 1, "samples": 1}}
     config = {key: value for key, value in config.items() if key not in ("mitigations", "train")}
     (folder / "hub.yaml").write_text(yaml.safe_dump(config, sort_keys=False))
     fill_hub(folder / "hub", root)

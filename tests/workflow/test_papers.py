@@ -123,7 +123,7 @@ def test_a_dry_run_plans_everything_without_the_data(bare, run, name):
         {model["checkpoint"]["file"] for model in loaded(config).values() if "checkpoint" in model}
     )
     kept = {key for key, corpus in config["corpora"].items() if corpus.get("keep_frames", True)}
-    assert (jobs.get("read_corpus", 0) > 0) == (bool(kept) and "coverage" not in config)
+    assert (jobs.get("read_corpus", 0) > 0) == (bool(kept) and config.get("coverage") != "whole")
     assert ("read_videos" in jobs) == (name in (*LARGE, *PARTS, "your-model"))
     root = f"results/{config['run']}"
     tables = ["table1_metric_validation", "table2_memorization", "table3_content_detection", "table4_motion_detection"]

@@ -49,6 +49,7 @@ def verdicts(project, run):
 
     config = {
         "run": "unseen", "shards": 1, "descriptors": {"preset": "sscd-160"},
+        "coverage": "windows", "content": {"threshold": 0.5}, "controls": {"clips": 40},
         "corpora": {"leaked": corpus("later"), "apart": corpus("others"),
                     "digits": corpus("digits-held", films | {"path": "digits-seen"}, 64)},
         "models": {"copies": model("copies", "leaked", 256), "small": model("small", "apart", 32),

@@ -124,7 +124,7 @@ def test_a_page_is_made_without_a_source_and_says_so(vidmem):
 def test_a_stored_audit_of_windows_stays_one_says_so_and_can_be_gated_against(vidmem):
     stored = yaml.safe_load((vidmem.folder / "results/made/audit.yaml").read_text()) | {"run": "old"}
     (vidmem.folder / "results/old").mkdir()
-    kept = {key: value for key, value in stored.items() if key not in ("coverage", "report")}
+    kept = stored | {"coverage": "windows"}
     (vidmem.folder / "results/old/audit.yaml").write_text(yaml.safe_dump(kept, sort_keys=False))
     words = ["audit", *FOLDERS, "--held-out", "held", "--name", "old", "--until", "write_verdict", *QUICK]
     vidmem(*words)

@@ -50,6 +50,7 @@ def configuration():
     config |= {
         "run": "one",
         "descriptors": DESCRIPTORS,
+        "content": {"threshold": 0.5},
         "corpora": {"digits": {"frames": 1, "size": [28, 28], "sources": sources}},
     }
     config["inversions"]["mine-inverted"]["plan"] = PLAN

@@ -12,10 +12,11 @@ properties:
     default: 0.01
   otherwise:
     expert: true
-    description: Fallback threshold if there are too few clips to calibrate. Its use is reported. Without it the run stops.
-    type: number
+    description: Fallback threshold if there are too few clips to calibrate. Its use is reported. With null the run stops.
+    type: [number, "null"]
     minimum: -1
     maximum: 1
+    default: 0.5
   background:
     expert: true
     description: Fraction of held-out scenes used for score normalization. The rest are evaluated.

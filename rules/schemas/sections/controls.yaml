@@ -1,5 +1,7 @@
 expert: true
-description: Control pairs with known ground truth, built from the corpus to validate every metric.
+description: >-
+  Control pairs with known ground truth, built from the corpus to validate every metric. Without this section and without a
+  paper's preset, a small corpus gets fewer than the defaults below (docs/reference/methods/calibration.md).
 type: object
 additionalProperties: false
 default: {}

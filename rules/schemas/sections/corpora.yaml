@@ -9,7 +9,7 @@ $defs:
     additionalProperties: false
     required: [sources]
     properties:
-      frames: {type: integer, minimum: 1, maximum: 4096, default: 16, description: Frames sampled per clip.}
+      frames: {type: integer, minimum: 1, maximum: 4096, default: 16, description: Frames sampled per clip. A corpus of images gets 1.}
       size: {$ref: "#/$defs/size"}
       keep_frames:
         description: Whether to store frames. With false, results are identical, but no model can be trained on the corpus.

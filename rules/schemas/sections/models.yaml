@@ -1,4 +1,6 @@
-description: Models to audit, by name.
+description: >-
+  Models to audit, by name. A pipeline gets its own usual steps, guidance, frames, fps and size, as with `--model`. The defaults
+  below hold only where neither its class nor its files tell them.
 type: object
 minProperties: 1
 propertyNames: {$ref: "#/$defs/slug"}
@@ -63,9 +65,9 @@ $defs:
         type: [string, "null"]
         default: null
       prompts: {$ref: "#/$defs/prompts"}
-      samples: {type: integer, minimum: 1, maximum: 10000, default: 1, description: Samples per prompt.}
+      samples: {type: integer, minimum: 1, maximum: 10000, default: 1, description: Samples per prompt. A model that takes prompts gets 2.}
       unconditional:
-        description: Samples to draw from an unconditional model; 0 for a prompted model.
+        description: Samples to draw from an unconditional model, which gets 100; 0 for a prompted model.
         type: integer
         minimum: 0
         maximum: 1000000
@@ -122,7 +124,7 @@ $defs:
         default: null
       first_frame:
         expert: true
-        description: Input of an image-to-video model. target uses the first frame of the prompt's target video.
+        description: Input of an image-to-video model, which gets target. That is the first frame of the prompt's target video.
         enum: [target, null]
         default: null
       given_frames:
@@ -189,7 +191,7 @@ $defs:
     properties:
       splits: {$ref: "#/$defs/splits", description: Splits whose captions are used.}
       limit:
-        description: Maximum prompts, taken by rank; 0 takes all.
+        description: Maximum prompts, taken by rank; 0 takes all. Without a file, a model gets 200.
         type: integer
         minimum: 0
         default: 0
@@ -222,7 +224,7 @@ $defs:
       captions:
         description: >-
           Source of a folder's prompts: sidecar texts, lists or metadata, file names, or none. The name 'a red ball-3.mp4' is
-          sample 3 of its prompt. Lists use a column.
+          sample 3 of its prompt. Lists use a column. A folder without any prompt gets none.
         enum: [sidecar, filename, none]
         default: sidecar
       first_frames:

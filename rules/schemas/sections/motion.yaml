@@ -7,7 +7,7 @@ $defs:
 properties:
   metric:
     names: motion_metrics
-    default: wofs_k
+    default: cofs
     description: >-
       Metric of the verdict. cofs compensates camera motion, compares whole segments at any speed, and finds the most real
       copies. wofs_k is ofs_k without the motion common to all clips.

@@ -18,6 +18,7 @@ presets:
       filter: {static_area: null, static_magnitude: 0.0005, affine: null, entropy: 1.0, per_frame: true}
     interval: {level: 0.95, method: wilson, draws: 1000}
   paper-image:
+    coverage: windows
     descriptors: {preset: sscd-mixup-320}
     content: {metric: gsscd, threshold: 0.5, samples: any}
     interval: {level: 0.95, method: wilson, draws: 1000}

@@ -16,7 +16,7 @@ properties:
     description: Metric of the verdict. gsscd_region takes the best pair of regions.
     names: region_metrics
     default: gsscd_region
-  threshold: {expert: true, $ref: "#/$defs/threshold", default: calibrated}
+  threshold: {expert: true, $ref: "#/$defs/threshold"}
   samples: {expert: true, $ref: "#/$defs/samples"}
   scales:
     expert: true

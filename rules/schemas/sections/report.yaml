@@ -5,7 +5,7 @@ additionalProperties: false
 default: {}
 properties:
   pairs:
-    description: Most pairs with previews, strongest first. A pair of 32 x 32 pixels takes about 6 kB.
+    description: Most pairs with previews, strongest first. A pair of 32 x 32 pixels takes about 6 kB. Whole videos get 40.
     type: integer
     minimum: 0
     maximum: 10000

@@ -12,7 +12,8 @@ from vidmem._cli.arguments import parse
 from vidmem._cli.follow_options import check_follow
 from vidmem._listing.samples.listing import list_made
 from vidmem._workflow.setup import given_sets
-from vidmem._workflow.setup.folder_audit import completed_config, footage_of
+from vidmem._workflow.setup.data_defaults import footage_of
+from vidmem._workflow.setup.folder_audit import completed_config
 from vidmem._workflow.setup.sides import settle
 from vidmem.errors import VidmemError
 

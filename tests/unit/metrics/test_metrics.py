@@ -55,7 +55,7 @@ def test_the_record_of_cofs_decides_and_not_its_name(root, registry, name):
     register_metric(replace(metric_of("cofs"), name="twin"))
     variants = variants_of({"metric": name, "cosine": "field", "pairing": "max"})
     assert variants == {"ofs_k": "field max", "wofs_k": "whitened max", name: "compensated max"}
-    config, both = yaml.safe_load((root / "config.yaml").read_text()), {"filter": {"sides": "both"}}
+    config, both = yaml.safe_load((root / "config.yaml").read_text()), {"metric": "wofs_k", "filter": {"sides": "both"}}
     schema = load_schema(root / "rules/schemas/config.schema.yaml", registered_names())
     assert complete_config(config | {"motion": both}, schema)["motion"]["filter"]["sides"] == "both"
     with pytest.raises(VidmemError, match=f"either, query or reference with motion.metric: {name}"):

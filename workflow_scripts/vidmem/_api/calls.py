@@ -48,8 +48,9 @@ from .._listing.samples.skipped_stages import not_done_for_files
 from .._listing.source_names import AUTO, CHOICES
 from .._metrics.registry import RECOMMENDED_MOTION, metrics_of
 from .._weights.fetch import user_weights
+from .._workflow.setup.data_defaults import footage_of
 from .._workflow.setup.first_pass import with_chosen_first_pass
-from .._workflow.setup.folder_audit import audit_of, checked_labels, completed_config, footage_of
+from .._workflow.setup.folder_audit import audit_of, checked_labels, completed_config
 from .._workflow.setup.inventory import inventory
 from .._workflow.setup.sides import add_keys, settle
 from .._workflow.setup.training_sources import source_lines

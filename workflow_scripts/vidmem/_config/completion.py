@@ -57,7 +57,7 @@ def complete_config(
     config = deepcopy(dict(config))
     check_schema(config, schema)
     stated = deepcopy(config)
-    config = over_preset(_preset_of(config, schema), config)
+    config = over_preset(preset_of(config, schema), config)
     if not config.setdefault("models", {}) and "duplicates" not in config and not config.get("inversions"):
         raise VidmemError("the key models", "none", "the configuration", "only duplicates and inversions go without it")
     shared = fill_defaults(config.get("descriptors", {}), schema["properties"]["descriptors"], schema)["preset"]
@@ -98,21 +98,25 @@ def over_preset(preset: Config, given: Config) -> Config:
     return given | filled
 
 
-def _preset_of(config: Config, schema: Config) -> Config:
+def preset_of(config: Config, schema: Config) -> Config:
+    """The keys that the preset of a checked configuration sets."""
     return schema["properties"]["preset"]["presets"][config["preset"]] if "preset" in config else {}
 
 
 def preset_notices(config: Config, schema: Config) -> list[str]:
     """A line that names where a completed configuration departs from the sections that its preset sets; or no line."""
-    sections = _preset_of(config, schema)
+    sections = preset_of(config, schema)
     plain = fill_defaults(sections, schema, schema)
     _name_static(plain)
     others = [
         f"{name}.{key} is {config[name][key]} (not {value})"
         for name in sections
+        if isinstance(plain[name], dict)
         for key, value in plain[name].items()
         if config[name][key] != value and key != "batch"  # which changes no number
     ]
+    if "coverage" in sections and config["coverage"] != sections["coverage"]:
+        others.append(f"coverage is {config['coverage']} (not {sections['coverage']})")
     return [f"Keys of the configuration replace those of preset {config['preset']}: {'; '.join(others)}"] if others else []
 
 

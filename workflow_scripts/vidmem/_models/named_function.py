@@ -81,7 +81,7 @@ def with_function(entry: Mapping[str, Any], where: str) -> dict[str, Any]:
     if stated := [key for key in OF_SAVED_MODELS if entry.get(key)] + ["dtype"] * (entry.get("dtype", "float32") != "float32"):
         raise VidmemError("a saved model with this key", "a function", f"{where}.{stated[0]}", "let the function do that")
     check_function(Path(entry["path"]), str(entry["function"]))
-    return {"pipeline": PIPELINE, "guidance": 1.0} | dict(entry)
+    return {"pipeline": PIPELINE} | dict(entry)
 
 
 def _parsed(file: Path) -> ast.Module:

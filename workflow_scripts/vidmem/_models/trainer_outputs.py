@@ -71,7 +71,8 @@ def _placed(
     if not isinstance(entry, Mapping) or entry.get("kind") == "files" or not isinstance(entry.get("path"), str):
         yield name, entry
     elif "function" in entry or is_code(entry["path"]):
-        yield name, with_function(entry, where)
+        # An audited model gets the guidance of its pipeline later.
+        yield name, ({"guidance": 1.0} if section == "inversions" else {}) | with_function(entry, where)
     elif "*" not in (pattern := entry["path"]):
         yield name, on_base(_in_folders(entry), where)
     else:

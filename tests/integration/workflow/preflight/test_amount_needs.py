@@ -27,9 +27,9 @@ def test_a_corpus_that_has_enough_has_no_row(lacking):
 
 
 def test_a_background_needs_some_motion_in_its_splits(lacking, tmp_path):
-    held_out = {"background": {"splits": ["heldout"]}}
+    held_out = {"metric": "wofs_k", "background": {"splits": ["heldout"]}}
     (tmp_path / "clips.csv").write_text("path,caption,copies,split\na.mp4,a ball,4,member\n")
-    assert (list(lacking(motion=held_out)), lacking(motion={})) == (["motion.background"], {})
+    assert (list(lacking(motion=held_out)), lacking(motion={"metric": "wofs_k"})) == (["motion.background"], {})
     (tmp_path / "clips.csv").write_text("path,caption,copies,split\nd.png,a wall,4,image\n")
     assert "motion.background" not in lacking(motion=held_out)
 
@@ -65,9 +65,15 @@ def test_a_calibrated_threshold_needs_negatives(lacking, tmp_path, rate):
     for listed in (needed - 1, needed):
         lines = [f"c{number}.mp4,a ball,{'heldout' if number % 2 else 'member'}" for number in range(listed)]
         (tmp_path / "clips.csv").write_text("\n".join(["path,caption,split", *lines, "p.png,a wall,image", ""]))
-        found = lacking(calibration={"false_positive_rate": rate}, motion={"threshold": "calibrated"})
+        found = lacking(
+            calibration={"false_positive_rate": rate, "otherwise": None},
+            content={"threshold": 0.5},
+            motion={"threshold": "calibrated"},
+        )
         assert (list(found) == ["motion.threshold: calibrated"]) == (listed < needed)
-    found = lacking(calibration={"false_positive_rate": rate, "negatives": 0}, content={"threshold": "calibrated"})
+    found = lacking(
+        calibration={"false_positive_rate": rate, "negatives": 0, "otherwise": None}, content={"threshold": "calibrated"}
+    )
     assert "the corpus own lists" in found["content.threshold: calibrated"].found
 
 
@@ -182,7 +188,7 @@ def test_a_long_list_of_one_split_is_not_read_to_its_end(lacking, tmp_path, monk
     (tmp_path / "train.csv").write_text(f"videoid,name\n{rows}a,damaged,last,line\n")
     (tmp_path / "val.csv").write_text("videoid,name\n99,a wall\n")
     train, val = ({"name": name, "kind": "webvid", "path": str(tmp_path / f"{name}.csv")} for name in ("train", "val"))
-    keys = {"motion": {"background": {"splits": ["heldout"]}}}
+    keys = {"motion": {"metric": "wofs_k", "background": {"splits": ["heldout"]}}}
     assert list(lacking(corpora={"own": {"frames": 6, "size": [32, 16], "sources": [train]}}, **keys)) == ["motion.background"]
     assert (
         lacking(corpora={"own": {"frames": 6, "size": [32, 16], "sources": [train, val | {"split": "heldout"}]}}, **keys) == {}
@@ -194,4 +200,4 @@ def test_an_approximate_count_refuses_no_corpus(lacking, tmp_path, monkeypatch):
     monkeypatch.setattr("vidmem._workflow.preflight.amount_needs.LISTED_ITEMS", 10)
     rows = "".join(f"{number}.mp4,a ball,member\n" for number in range(50))
     (tmp_path / "clips.csv").write_text(f"path,caption,split\n{rows}last.mp4,a wall,heldout\n")
-    assert lacking(motion={"background": {"splits": ["heldout"]}}) == {}
+    assert lacking(motion={"metric": "wofs_k", "background": {"splits": ["heldout"]}}) == {}

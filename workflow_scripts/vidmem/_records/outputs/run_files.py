@@ -50,7 +50,7 @@ STATE = Layout(
         ".vidmem-run.json": "It marks the folder as that of a run. It counts the starts, and has the recipes with which "
         "samples and inversions were last begun.",
         "sharding.json": "The approximate size, the shards and the slices of each corpus. It also has the number format, "
-        "tiling and batch of generated samples, and with `gpus: all` the number of GPUs.",
+        "tiling and batch of generated samples, the defaults that the run keeps, and with `gpus: all` the number of GPUs.",
         "logs/, benchmarks/": "The log of each job, and its time and memory.",
         "logs/<rule>/<job>.scans/": "How far the scans of an unfinished job have come.",
         "extracted/, lists/, guesses/": "Caches for resuming and for listing folders. They may be deleted between runs.",

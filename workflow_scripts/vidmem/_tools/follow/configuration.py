@@ -25,7 +25,8 @@ from ..._listing.samples.listing import Made, as_source, list_made
 from ..._listing.trainers.name_parts import ARRAY_SUFFIX
 from ..._run.door import RunFolder
 from ..._workflow.setup.aspects import aspect_ratios
-from ..._workflow.setup.folder_audit import configuration_of, footage_of, stored_configuration
+from ..._workflow.setup.data_defaults import footage_of
+from ..._workflow.setup.folder_audit import configuration_of, stored_configuration
 from ..._workflow.setup.inventory import inventory
 from ..._workflow.setup.sheet_keys import training_sizes
 from ..._workflow.setup.sides import add_keys, settle

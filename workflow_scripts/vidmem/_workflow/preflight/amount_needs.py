@@ -213,7 +213,7 @@ def _calibration_wants(config: Config, corpus: str) -> Iterator[Want]:
     """As many clips without a match as a calibrated threshold needs for its rate: held-out clips, and others left out."""
     rate, most = config["calibration"]["false_positive_rate"], config["calibration"]["negatives"]
     share = config["calibration"]["background"]
-    if not _of_corpus(config["models"], corpus) or "otherwise" in config["calibration"]:
+    if not _of_corpus(config["models"], corpus) or config["calibration"]["otherwise"] is not None:
         return
     kinds = {"content": 1, "motion": config["motion"]["k"] + 1, **({"regions": 1} if config["regions"]["use"] else {})}
     for kind, frames in kinds.items():

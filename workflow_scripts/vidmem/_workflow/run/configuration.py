@@ -12,7 +12,7 @@ from typing import Any
 
 from ..._base.json_objects import read_object, section
 from ..._base.machine.gpu_driver import visible_gpus
-from ..._config.completion import MOST_SAMPLE_SHARDS, complete_config, preset_notices
+from ..._config.completion import MOST_SAMPLE_SHARDS, check_schema, complete_config, preset_notices
 from ..._config.coverage import has_only_pairs, why_not_whole
 from ..._config.first_look import is_of_folders
 from ..._config.inversion_sizes import corpora_for_inversions
@@ -29,6 +29,7 @@ from ..._run.door import LOCKED, NAME_OPTION, RESULTS, RunFolder, left_out_runs
 from ..._upgrade.caches import remove_old_frames
 from ...errors import VidmemError
 from ..setup import sides
+from ..setup.run_defaults import add_defaults, model_notices
 from ..setup.user_edits import edits_of
 from ..sizing.gpus import NO_GPUS, spread
 from ..sizing.requests import GPU_KEYS
@@ -50,6 +51,7 @@ class StartNotes:
         checkpoints: the checkpoints that were found for each training.
         folder_keys: the keys of the configuration that follow from the contents of the user's folders.
         gpus: the number of GPUs that the audit is sharded for.
+        defaults: those that the run records; see add_defaults.
         notices: what this start was the first to say about the configuration.
     """
 
@@ -57,6 +59,7 @@ class StartNotes:
     checkpoints: dict[str, Any] = field(default_factory=dict)
     folder_keys: dict[str, Any] = field(default_factory=dict)
     gpus: int = 0
+    defaults: dict[str, Any] | None = None
     notices: list[str] = field(default_factory=list)
 
     def file(self, kind: str, ending: str = "json") -> Path:
@@ -115,6 +118,9 @@ def settle_config(config: Config, invocation: Invocation, home: Path) -> tuple[R
     notes = StartNotes(str(config.get("run")))
     trainings = place_trainings(config, {} if is_main else read_object(notes.file("checkpoints")))
     notes.checkpoints = trainings.patterns
+    check_schema(config, schema)
+    share_guesses(RESULTS / config["run"])
+    notes.defaults = add_defaults(config, schema, is_job=not is_main)
     is_minimum = _has_shards_of_command(origins)
     notes.gpus = spread(config, lambda: _gpus_to_fill(config, invocation, is_minimum))
     if is_main:
@@ -123,10 +129,10 @@ def settle_config(config: Config, invocation: Invocation, home: Path) -> tuple[R
     completed = complete_config(config, schema, families, official_call)
     with refusing(UNWRITABLE):
         folder = _open_run(completed, is_main)
-    share_guesses(folder.root)
     os.environ[KEPT_LISTS] = os.path.abspath(folder.root / "lists")
     if is_main:
         notes.tell_once([*loose_notices(completed), *left_out_runs(sides.paths_of(completed))])
+        notes.tell_once(model_notices(completed, notes.defaults or {}))
         tell(preset_notices(completed, schema))  # at every start: the name of the preset promises other values
         if unmet := why_not_whole(completed):
             tell([f"The {unmet}."])

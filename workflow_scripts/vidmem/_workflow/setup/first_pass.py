@@ -1,4 +1,4 @@
-"""Decide whether a command on folders uses a first pass."""
+"""Decide whether an audit uses a first pass."""
 
 from __future__ import annotations
 
@@ -15,14 +15,14 @@ MIN_VIDEO_S = 20 * 60
 """Seconds of training video from which a first pass pays. In a smaller set, most videos are looked at closely anyway."""
 
 
-def first_pass_by_size(training: Sequence[Item]) -> dict[str, Any]:
-    """The key `first_pass` for a new search of some training items; {} for a small set."""
+def first_pass_by_size(training: Sequence[Item], n_videos: float | None = None) -> dict[str, Any]:
+    """The key `first_pass` for a new search of some training items; {} for a small set. They may stand for `n_videos`."""
     videos = [item for item in training if not is_still(item)]
     if not videos:
         return {}
     from ..._datasets.video_lengths import mean_seconds  # it loads the decoders
 
-    seconds = with_patience(partial(mean_seconds, videos)) * len(videos)
+    seconds = with_patience(partial(mean_seconds, videos)) * (n_videos or len(videos))
     return {"first_pass": "auto"} if seconds >= MIN_VIDEO_S else {}
 
 

@@ -9,7 +9,7 @@ import re
 import sys
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
-from math import isqrt
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -17,19 +17,17 @@ from ..._base.code_location import workflow_folder
 from ..._base.identity import slug
 from ..._base.levels import SIDE_AXES, SIDE_OPTIONS
 from ..._base.machine.system import DEVICE, WINDOWS, relative
-from ..._base.reasons import Code, has_code
 from ..._config.checks import OF_FOLDERS
 from ..._config.completion import complete_config
-from ..._config.schema import Config, load_schema
+from ..._config.schema import Config, load_schema, resolve
 from ..._config.strict_yaml import read_strictly
 from ..._datasets.items.item import VIDEO_SUFFIXES, Item, readable
-from ..._datasets.layouts import LAYOUTS, is_still
 from ..._listing.folders.named_files import matching_paths
 from ..._listing.samples.first_frames import checked_folder
-from ..._listing.samples.listing import as_source
 from ..._run.door import NAME_OPTION, RESULTS, RunFolder
 from ...errors import VidmemError
-from .first_pass import first_pass_by_size, with_chosen_first_pass
+from .data_defaults import PAIRS, VIDEO_FRAMES, AuditData, captions_of, sample_items, training_items
+from .first_pass import with_chosen_first_pass
 from .folder_options import OF_MODEL, READING
 from .given_paths import is_dataset, is_folder, is_list, no_set_error
 from .given_sets import GivenSet
@@ -41,8 +39,6 @@ FEW_BYTES = 10**10
 """Size of the files that one shard may hold, however few they are: some hours of video."""
 FEW_FILES = 200
 """Training clips up to which one job of each kind reads and describes them all: more would cost more than they save."""
-PAIRS = 40
-"""Pairs of which the page has previews. Each takes a tenth of a second, or a second if the run has not kept its frames."""
 
 _MISSING = ("nan", "null", "none", "na")
 """Names that a table would read as a missing value."""
@@ -292,7 +288,7 @@ def completed_config(settings: _Keys) -> Config:
 
     Names of records are not looked up: a scan checks its metrics itself, and lets nobody choose the other kinds.
     """
-    return complete_config(settings | {"shards": 1}, load_schema(workflow_folder() / "rules/schemas/config.schema.yaml"))
+    return complete_config(settings | {"shards": 1}, _schema())
 
 
 def labels_of(folders: Sequence[Path]) -> list[str]:
@@ -362,12 +358,22 @@ def with_source_keys(run: str, sources: Mapping[str, _Keys], models: Mapping[str
         "run": run,
         "preset": "standard",
         "shards": 1,
-        "corpora": {"training": {"frames": 16, "size": [256, 256], "sources": real}},
+        "corpora": {"training": {"frames": VIDEO_FRAMES, "size": [*_schema()["$defs"]["size"]["default"]], "sources": real}},
         "models": made,
-        "content": {"threshold": "calibrated"},
-        "motion": {"threshold": "calibrated"},
-        "calibration": {"otherwise": 0.5},
+        "content": {"threshold": _default("content", "threshold")},
+        "motion": {"threshold": _default("motion", "threshold")},
+        "calibration": {"otherwise": _default("calibration", "otherwise")},
     }
+
+
+@cache
+def _schema() -> Config:
+    return load_schema(workflow_folder() / "rules/schemas/config.schema.yaml")
+
+
+def _default(section: str, key: str) -> Any:
+    """A default of the schema. The file of a run states it, so that it stays if the default changes."""
+    return resolve(_schema()["properties"][section]["properties"][key], _schema())["default"]
 
 
 def _follow_folders(settings: _Keys, stored: _Keys, asked: str) -> _Keys:
@@ -378,40 +384,36 @@ def _follow_folders(settings: _Keys, stored: _Keys, asked: str) -> _Keys:
     Args:
         asked: the value of `coverage` on the command line; '' for none.
     """
-    corpus, made, training = settings["corpora"]["training"], list[Item](), _training_items(settings)
+    corpus, models, made = settings["corpora"]["training"], [*settings["models"].values()], list[Item]()
+    training = training_items(corpus["sources"], models)
     for name, model in settings["models"].items():
         if model["kind"] == "files":
-            own = footage_of(as_source(name, model)) if os.path.exists(model["path"]) else []
-            made += own
-            has_prompts = any(item.caption or has_code(item.noticed, Code.LOST_CAPTION) for item in own)
-            if stored.get("models", {}).get(name, {}).get("captions") != "sidecar" and not has_prompts:
-                model["captions"] = "none"
+            made += (own := sample_items(name, model))
+            if stored.get("models", {}).get(name, {}).get("captions") != "sidecar":
+                model["captions"] = captions_of(own)
         elif "limit" in model.get("prompts", {}) and "first_frame" not in model and not any(item.caption for item in training):
             hint = "put a .txt beside each training file, or add --prompts FILE"
             raise VidmemError("captions to prompt the model with", "none", corpus["sources"][0]["path"], hint)
-    moves, any_moves = (not all(map(is_still, items)) for items in (training, [*training, *made]))
-    any_moves |= any(model.get("frames", 1) > 1 for model in settings["models"].values())
+    data = AuditData(training, made, models)
     frames = stored.get("corpora", {}).get("training", {}).get("frames", 1)
     by_name = any(Path(item.path).suffix.lower() in VIDEO_SUFFIXES for item in (*training, *made))
-    anew = any_moves and (not stored or not by_name or (moves and frames == 1))
+    anew = data.has_videos and (not stored or not by_name or (data.has_training_videos and frames == 1))
     coverage = asked or stored.get("coverage") or "whole" * anew
-    if not coverage and not any_moves and _may_be_squashed(settings, training, made):
+    if not coverage and not data.has_videos and data.coverage == "whole":
         coverage = "" if stored else "whole"
         print(_CROPS_ONLY * bool(stored), end="", file=sys.stderr)
-    metric = stored.get("motion", {}).get("metric") or "cofs" * anew
-    corpus["frames"] = 16 if moves or frames > 1 or (anew and coverage != "whole") else 1
+    metric = stored.get("motion", {}).get("metric") or _default("motion", "metric") * anew
+    corpus["frames"] = VIDEO_FRAMES if frames > 1 else data.frames(coverage if anew else "whole")
     if "shards" in stored or (not stored and _is_small(training)):
         settings["shards"] = max(stored.get("shards", 1), 1 if len(training) <= FEW_FILES else 2)
     else:  # the workflow shards it by its size
         settings.pop("shards", None)
-    settings |= (
-        {"controls": stored.get("controls") or _few_controls(len(training))} if not stored or "controls" in stored else {}
-    )
+    settings |= {"controls": stored.get("controls") or data.controls()} if not stored or "controls" in stored else {}
     settings["motion"] = ({"metric": metric} if metric else {}) | settings["motion"]
-    settings |= first_pass_by_size(training) if coverage == "whole" and not stored else {}
+    settings |= {} if stored else data.first_pass(coverage)
     if coverage in ("whole", "windows"):
         report = stored.get("report", {"pairs": PAIRS})
-        return {"run": settings["run"], "coverage": coverage} | settings | ({"report": report} if any_moves else {})
+        return {"run": settings["run"], "coverage": coverage} | settings | ({"report": report} if data.has_videos else {})
     return settings
 
 
@@ -420,38 +422,6 @@ def _is_small(training: Sequence[Item]) -> bool:
     if len(training) > FEW_FILES:
         return False
     return sum(map(os.path.getsize, filter(os.path.isfile, {item.place.file for item in training}))) <= FEW_BYTES
-
-
-def _few_controls(files: int) -> _Keys:
-    """The section `controls` for so many training files. With it, the controls take less than a tenth of the audit.
-
-    >>> _few_controls(60)
-    {'clips': 2, 'twins': 2, 'candidates': 40, 'camera': 1, 'scenes': 1}
-    """
-    videos, staged = min(40, max(2, isqrt(files // 9))), min(45, isqrt(files // 60))
-    return {"clips": videos, "twins": videos, "candidates": 40, "camera": staged, "scenes": staged}
-
-
-def _may_be_squashed(settings: _Keys, training: Sequence[Item], made: Sequence[Item]) -> bool:
-    """Whether images need the search of whole videos, which tries how trainers fit them. Windows compare central crops."""
-    from .aspects import differ_in_shape
-
-    return differ_in_shape((training, made), [model["size"] for model in settings["models"].values() if "size" in model])
-
-
-def _training_items(settings: _Keys) -> list[Item]:
-    """The training videos and images, without those in a folder of another side, which the workflow leaves out."""
-    source, *others = settings["corpora"]["training"]["sources"]
-    found, top = footage_of(source | {"captions": "sidecar"}), Path(source["path"]).resolve()
-    others += [model for model in settings["models"].values() if model["kind"] == "files"]
-    whole = (keys for keys in others if "only" not in keys)
-    for inner in (folder for keys in whole if top in (folder := Path(keys["path"]).resolve()).parents):
-        found = [item for item in found if not Path(item.place.file).resolve().is_relative_to(inner)]
-    return found
-
-
-def footage_of(source: _Keys) -> list[Item]:
-    return [item for item in LAYOUTS[source["kind"]].items(source) if not item.problem]
 
 
 def has_results(root: Path) -> bool:

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import argparse
 import subprocess
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
 from ..._base.json_objects import read_object
+from ..._base.machine.faults import suppress_file_faults
 from ..._base.machine.system import relative
 from ..._config.model_locations import hub_repository
 from ..._models.families.records import official_call
@@ -18,8 +20,8 @@ from ..._models.named_function import describe_function, split_name
 from ..._models.saved_configs import component_config, per_latent
 from ..._models.saved_files import check_components_here
 from ..._models.saved_index import CLASSIC, MODULAR, index_file
-from ..._models.signatures import CONDITIONS, call_of, defaults_of, starts_from_image
-from ..._models.usual_settings import completed_defaults, usual_settings
+from ..._models.signatures import CONDITIONS, FRAMES, call_of, defaults_of, starts_from_image
+from ..._models.usual_settings import DISTILLED, completed_defaults, usual_settings
 from ...errors import VidmemError
 
 PROMPTS, SAMPLES, UNPROMPTED = 200, 2, 100
@@ -59,14 +61,13 @@ def model_entry(given: argparse.Namespace, results: Path, size: list[int] | None
     found["size"] = found["size"] or size
     if not found["size"]:
         raise VidmemError("a model that states the size of its samples", pipeline, given.model, "add --size HEIGHTxWIDTH")
-    found["first_frame"] = first_frame_of(pipeline, call)
-    if {*call} & {*CONDITIONS}:
-        found["prompts"] = {"file": relative(given.prompts, results)} if given.prompts else {"limit": PROMPTS}
-        found["samples"] = given.samples or SAMPLES
-    elif given.prompts:
+    found |= _usual_requests(pipeline, call)
+    if given.prompts and "prompts" not in found:
         raise VidmemError("a model that takes prompts", pipeline, "--prompts")
-    else:
-        found["unconditional"] = given.samples or UNPROMPTED
+    if given.prompts:
+        found["prompts"] = {"file": relative(given.prompts, results)}
+    if given.samples:
+        found["samples" if "prompts" in found else "unconditional"] = given.samples
     found["adapters"] = [{"path": placed(path, results)} for path in given.adapter or ()] or None
     entry = {"kind": "diffusers", "corpus": "training", "pipeline": pipeline, "path": found["path"]}
     return entry | {key: value for key, value in found.items() if value is not None}
@@ -84,11 +85,62 @@ def _of_files(model: str) -> tuple[str, Collection[str], dict[str, Any]]:
         )
         raise VidmemError("a diffusers pipeline, with model_index.json", model, "--model", hint)
     check_components_here(folder)
+    return pipeline, *_of_pipeline({"pipeline": pipeline, "path": str(folder)}, folder)
+
+
+def _of_pipeline(model: Mapping[str, Any], folder: Path | None) -> tuple[Collection[str], dict[str, Any]]:
+    """The parameters of a pipeline's call, and its usual settings. Without its files, only its class tells them."""
+    pipeline = model["pipeline"]
     call = call_of(pipeline) or {"prompt": None}
-    network = component_config(folder / "unet") or component_config(folder / "transformer") or component_config(folder)
-    found = usual_settings(pipeline, call, _defaults(pipeline, index), index, network, per_latent(folder)[0])
-    official = official_call({"pipeline": pipeline, "path": str(folder)})
-    return pipeline, call, found | {key: official[key] for key in found if key in official}
+    index, network, pixels = dict[str, Any](), dict[str, Any](), None
+    if folder:
+        index, pixels = read_object(index_file(folder)), per_latent(folder)[0]
+        network = component_config(folder / "unet") or component_config(folder / "transformer") or component_config(folder)
+    found = usual_settings(pipeline, call, _defaults(pipeline, index), index, network, pixels)
+    official = official_call(model)
+    return call, found | {key: official[key] for key in found if key in official}
+
+
+def _usual_requests(pipeline: str, call: Collection[str]) -> dict[str, Any]:
+    """The keys that say what a pipeline is asked to generate, and how often."""
+    asked = {"prompts": {"limit": PROMPTS}, "samples": SAMPLES} if {*call} & {*CONDITIONS} else {"unconditional": UNPROMPTED}
+    return {"first_frame": first_frame_of(pipeline, call)} | asked
+
+
+def usual_keys(model: Mapping[str, Any]) -> dict[str, Any]:
+    """The keys that --model would give a model of a configuration, as far as they are known.
+
+    Files and code are looked at only if the model leaves open what they may tell. The checks of a run explain their faults.
+    """
+    pipeline = model["pipeline"]
+    call: Collection[str] = ()
+    found: dict[str, Any] = {}
+    if call_of(pipeline) and "function" not in model:  # the call of a class that only its repository has is not known
+        with suppress_file_faults(VidmemError, OSError, ValueError):
+            call, found = _of_pipeline(model, _files_if_needed(model))
+    elif "function" in model and not model.keys() >= {"size", "frames", "steps", "guidance"}:
+        with suppress(VidmemError):
+            pipeline, call, found = describe_function(model["path"], model["function"])
+    requests = _usual_requests(pipeline, call or ["prompt"])
+    if model.get("unconditional"):
+        requests = {}
+    if model.get("prompts", {}).get("file"):
+        requests.pop("prompts", None)
+    return {key: value for key, value in (found | requests).items() if value is not None}
+
+
+def _files_if_needed(model: Mapping[str, Any]) -> Path | None:
+    """The folder with a model's JSON files, if they can be had, and may tell a key that it leaves open."""
+    pipeline = model["pipeline"]
+    told = {"size", "frames"} if {*(call_of(pipeline) or ())} & {*FRAMES} else {"size"}
+    if is_modular(pipeline) or pipeline.startswith(tuple(DISTILLED)):
+        told |= {"steps", "guidance"}
+    if "path" not in model or model.keys() >= told:
+        return None
+    with suppress(VidmemError):
+        folder = settings_of_model(model["path"], model.get("revision"))
+        return folder if folder.is_dir() else None
+    return None
 
 
 def first_frame_of(pipeline: str, call: Collection[str]) -> str | None:
@@ -107,10 +159,10 @@ def _defaults(pipeline: str, index: dict[str, Any]) -> dict[str, Any]:
     return completed_defaults(pipeline, declared)
 
 
-def settings_of_model(model: str) -> Path:
+def settings_of_model(model: str, revision: str | None = None) -> Path:
     """A folder with the JSON files of a model."""
     if not hub_repository(model):
         return Path(model)
     from ..._models.download import commit_of, download
 
-    return download(model, commit_of(model, None), [CLASSIC, MODULAR, "config.json", "*/*config.json"])
+    return download(model, commit_of(model, revision), [CLASSIC, MODULAR, "config.json", "*/*config.json"])

@@ -21,7 +21,7 @@ _REPEATED = re.compile(r"-repeat\d+$")
 
 
 def record_file(config: Mapping[str, Any]) -> Path:
-    """The file that keeps the sharding of a run, and the number of GPUs with which it began."""
+    """The file that keeps the sharding of a run, and the number of GPUs and the defaults with which it began."""
     return Path("results", str(config.get("run")), "sharding.json")
 
 
