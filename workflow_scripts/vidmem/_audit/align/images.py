@@ -42,6 +42,7 @@ class Image:
         pixels: the frame, uint8 [h, w, 3].
         is_coarse: see MAX_COARSE_SHARPNESS.
         is_tiny: whether it is coarse, or has at most MAX_TINY_SIDE pixels a side.
+        is_small: whether it is tiny, or has fewer pixels than the grid.
         grey: the grey levels in which keypoints are detected, uint8. Affine maps between frames refer to its pixels.
         size: width and height of `grey`.
         grid: width and height of `detail`.
@@ -53,6 +54,7 @@ class Image:
         self.is_coarse = _is_coarse(levels)
         self.is_tiny = self.is_coarse or min(levels.shape) <= MAX_TINY_SIDE
         side = float(np.sqrt(levels.size))
+        self.is_small = self.is_tiny or side < GRID_SIDE
         largest_side = MIN_KEYPOINT_SIDE if self.is_coarse else MAX_KEYPOINT_SIDE
         keypoint_side = float(np.clip(side, MIN_KEYPOINT_SIDE, largest_side))
         self.size = _scaled_size(pixels, keypoint_side / side)

@@ -8,11 +8,14 @@ from functools import cached_property
 import cv2
 import numpy as np
 
+from .grain import grain_of, without_grain
 from .images import FLAT_LEVELS, NEIGHBOURHOOD_SIDE, Image, blurred, correlation, distances, local_mean
 from .keypoints import MIN_INLIERS
 
 MAX_CONTRAST_GAIN = 2
 """Largest factor by which the contrast of the source is raised or lowered to that of the sample."""
+MIN_SMALL_CONTRAST = 0.25
+"""Fraction of the source's contrast to which it is lowered for a small sample. Unconverged models draw pale images."""
 MIN_TEXTURE_ENERGY = 4 * FLAT_LEVELS**2
 """Local sum of the squared detail of both frames above which a pixel has detail. It is twice that of two flat frames."""
 MAX_AGREEING_DISTANCE = 0.4
@@ -127,9 +130,20 @@ class Overlay:
     @cached_property
     def details(self) -> tuple[np.ndarray, np.ndarray]:
         """Detail of the sample and of the source, float32 [h, w], at the contrast of the sample; 0 outside the overlap."""
-        sample = self.sample.detail * self.inside
-        source = self.sample.detail_of(self.warped(self.source.grey)) * self.inside
-        return sample, at_contrast_of(sample, source)
+        if not self.sample.is_small:
+            sample, source = self._raw_details
+            return sample, at_contrast_of(sample, source)
+        sample, source = without_grain(*self._raw_details, self.grain)
+        return sample, at_contrast_of(sample, source, MIN_SMALL_CONTRAST)
+
+    @cached_property
+    def grain(self) -> float:
+        """The energy of the grain of a small sample, which `details` leaves out; 0 if it has none. See grain_of."""
+        return grain_of(*self._raw_details, self.inside) if self.sample.is_small else 0.0
+
+    @cached_property
+    def _raw_details(self) -> tuple[np.ndarray, np.ndarray]:
+        return self.sample.detail * self.inside, self.sample.detail_of(self.warped(self.source.grey)) * self.inside
 
     @cached_property
     def correlation(self) -> float:
@@ -194,10 +208,10 @@ class Overlay:
         return float(np.abs(sample - source).max() / max(float(np.ptp(sample)), 1e-6))
 
 
-def at_contrast_of(sample: np.ndarray, source: np.ndarray) -> np.ndarray:
+def at_contrast_of(sample: np.ndarray, source: np.ndarray, least_gain: float = 1 / MAX_CONTRAST_GAIN) -> np.ndarray:
     """The detail of a source, float32 [h, w], scaled to the mean amplitude of the sample's; see MAX_CONTRAST_GAIN."""
     gain = (np.abs(sample).sum() + 1e-3) / (np.abs(source).sum() + 1e-3)
-    return source * np.float32(np.clip(gain, 1 / MAX_CONTRAST_GAIN, MAX_CONTRAST_GAIN))
+    return source * np.float32(np.clip(gain, least_gain, MAX_CONTRAST_GAIN))
 
 
 def _standardized(grey: np.ndarray, inside: np.ndarray) -> np.ndarray:

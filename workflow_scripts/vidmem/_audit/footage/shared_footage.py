@@ -31,6 +31,7 @@ from ..search.refining import refine
 from ..search.segments import Segment, joined_segments
 from ..verify.agreement import MIN_CHANGE_EVIDENCE, is_same_footage, pixels_agree
 from ..verify.candidates import DISTINCT_FRAME_SCORE
+from ..verify.colours import Colouring
 from ..verify.moments import SAMPLE_REACH_S, SOURCE_REACH_S, Moment
 from ..verify.pairs import Pair
 from .every_frame import contradicting_seconds
@@ -214,7 +215,7 @@ def _tested(segment: Segment, sample: Features, source: Features) -> tuple[str, 
         moments = [(frame / sample.recording.fps, shown_at(frame) / source.recording.fps) for frame in probed]
         return nearly_equal(same_frames(sample.recording, source.recording, moments, abs(segment.speed)))
 
-    scenes = [pair for pair in tested if pair.overlay.shows_one_scene and not pair.is_recoloured]
+    scenes = [pair for pair in tested if pair.overlay.shows_one_scene and pair.colouring is Colouring.SAME]
     best = max(scenes or tested, key=lambda pair: pair.overlay.correlation, default=None)
     if not best or not (segment.fit >= SURE_CORRELATION or any(map(pixels_agree, scenes))):
         return SCENE * bool(scenes), None

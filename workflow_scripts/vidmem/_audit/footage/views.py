@@ -14,7 +14,7 @@ from ..align.images import DETAIL_SIGMAS, Image, scaling
 from ..align.in_space import closeness_of, overlay, overlay_by_boxes, polish_overlay
 from ..align.keypoints import MIN_INLIERS
 from ..align.overlays import EQUAL_CORRELATION, MIN_CORRELATION_WITHOUT_KEYPOINTS, MIN_SCENE_AREA, Overlay, at_contrast_of
-from ..verify.colours import is_recoloured_drawing
+from ..verify.colours import Colouring, colouring_of
 from ..verify.pairs import EXACT_CORRELATION, MAX_DIFFERING
 
 SCALES = 1.12 ** np.arange(-4, 5)
@@ -79,8 +79,8 @@ class View(Overlay):
 
     @cached_property
     def is_recoloured(self) -> bool:
-        """Whether the frames are flat drawings in different colours."""
-        return is_recoloured_drawing(self)
+        """Whether the frames are flat drawings in different colours. Between real files, a paler colour is another one."""
+        return colouring_of(self) is not Colouring.SAME
 
     @property
     def is_equal(self) -> bool:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from ..align.mismatch import is_close
+from .colours import Colouring
 from .layout import Layout, LayoutMatcher
 from .pairs import MAX_DIFFERING, Pair
 
@@ -71,7 +72,8 @@ def needs_layout(pair: Pair) -> bool:
 
 def is_same_footage(pair: Pair) -> bool:
     """Whether the pixels of a still pair agree everywhere, as those of duplicates do. Moving ones need the same frames."""
-    return not pair.moving_sides and pixels_agree(pair) and pair.overlay.differing <= MAX_DIFFERING
+    is_equal = not pair.moving_sides and pixels_agree(pair) and pair.overlay.differing <= MAX_DIFFERING
+    return is_equal and pair.colouring is Colouring.SAME
 
 
 def is_same_lettering(pair: Pair) -> bool:

@@ -1,4 +1,4 @@
-"""In a flat drawing, colour is content: two flags with the same stripes are different pictures. See `is_recoloured_drawing`.
+"""In a flat drawing, colour is content: two flags with the same stripes are different pictures. See `colouring_of`.
 
 The other tests compare grey levels, so that a graded photograph, or a recoloured sprite with detail, stays a copy.
 
@@ -7,6 +7,8 @@ Special cases:
       can pass for one.
     * Flat drawings in other colours are no copies, rivals, versions or duplicates of each other. The margin goes by the score,
       and can still make such a sample memorized.
+    * A small sample may be *faded*: all its colours have another level and contrast, and a slight cast, as an unconverged model
+      draws them. It can be a copy, but is no version or duplicate. So a small grey square can verify as a black one.
     * A small shape that only one drawing has is ignored, because it may be a logo, or may have moved.
     * If only one drawing is grey, their grey levels must agree.
     * A drawing is not mirrored if its shapes also fit without that. So the flag of Ireland is no copy of that of Ivory Coast.
@@ -18,6 +20,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator
+from enum import IntEnum
 from functools import cached_property
 
 import cv2
@@ -25,7 +28,7 @@ import numpy as np
 
 from ..align.images import Image, blurred
 from ..align.in_space import CONCLUSIVE_INLIERS, overlay_by_keypoints
-from ..align.overlays import Overlay
+from ..align.overlays import MAX_CONTRAST_GAIN, MIN_SMALL_CONTRAST, Overlay
 
 COLOUR_GRID = (64, 64)
 """Size in pixels at which drawings are compared, whatever the size of their files."""
@@ -59,6 +62,16 @@ MAX_GREY_SPREAD = 12.0
 """Levels by which the channels of a region differ in a grey frame."""
 MAX_GREY_ERROR = 20.0
 """Grey levels by which a region of a grey version may differ from that of the coloured drawing."""
+MAX_CAST = 20.0
+"""Levels by which a channel of a faded sample may be shifted beyond its grey levels."""
+
+
+class Colouring(IntEnum):
+    """How the colours of two frames differ, from the least to the most. Those of photographs always count as the same."""
+
+    SAME = 0
+    FADED = 1
+    OTHER = 2
 
 
 class _Drawing:
@@ -116,22 +129,41 @@ class _Drawing:
         return bool((outline & _grown(self.edges, OUTLINE_REACH)).sum() >= MIN_SHARED_OUTLINE * outline.sum())
 
 
-def is_recoloured_drawing(pair: Overlay) -> bool:
+def colouring_of(pair: Overlay) -> Colouring:
     """Whether two registered frames are flat drawings, and some region has another colour in one than in the other."""
     sample = _Drawing(_on_grid(_at_keypoint_size(pair.sample)))
     if sample.structure > 2 * MAX_FLAT_STRUCTURE:  # this settles most photographs
-        return False
+        return Colouring.SAME
     source = _registered_source(pair, sample)
     if (sample.structure + source.structure) / 2 > MAX_FLAT_STRUCTURE:
-        return False
+        return Colouring.SAME
     # Overlay.inside would not do: that of a View leaves out bars, which look like the outer stripes of a flag.
     inside = _on_grid(pair.warped(np.full_like(pair.source.grey, 255), cv2.BORDER_CONSTANT)) == 255
     regions = [*_compared_regions(sample, source, inside), *_compared_regions(source, sample, inside)]
     if not regions:
-        return False
+        return Colouring.SAME
     # The median ignores a caption or a watermark.
-    medians = [[np.median(drawing.colours[region], axis=0) for region in regions] for drawing in (sample, source)]
-    return _colours_differ(np.array(medians)) and not _share_fine_detail(pair)
+    medians = np.array([[np.median(drawing.colours[region], axis=0) for region in regions] for drawing in (sample, source)])
+    if not _colours_differ(medians) or _share_fine_detail(pair):
+        return Colouring.SAME
+    is_faded = pair.sample.is_small and _is_faded(medians, sample.colours[inside], source.colours[inside])
+    return Colouring.FADED if is_faded else Colouring.OTHER
+
+
+def _is_faded(colours: np.ndarray, sample: np.ndarray, source: np.ndarray) -> bool:
+    """Whether one change of level, contrast and cast gives all regions of a sample the colours of the source.
+
+    Args:
+        colours: see _colours_differ.
+        sample, source: RGB of the pixels that both frames have, float32 [n, 3], 0..255.
+    """
+    gain = float(sample.std(axis=0).sum()) / max(float(source.std(axis=0).sum()), 1e-6)
+    if not MIN_SMALL_CONTRAST <= gain <= MAX_CONTRAST_GAIN:
+        return False
+    shifts = sample.mean(axis=0) - gain * source.mean(axis=0)
+    shifts = shifts.clip(shifts.mean() - MAX_CAST, shifts.mean() + MAX_CAST)
+    restored = ((colours[0] - shifts) / gain).clip(0, 255)
+    return _largest_distance(np.stack([restored, colours[1]])) <= MAX_COLOUR_DISTANCE
 
 
 def _share_fine_detail(pair: Overlay) -> bool:
@@ -166,8 +198,13 @@ def _colours_differ(colours: np.ndarray) -> bool:
     if is_grey.sum() == 1:  # as the samples of a model with one channel are
         sample, source = cv2.cvtColor(colours, cv2.COLOR_RGB2GRAY)
         return bool(np.abs(sample - source).max() > MAX_GREY_ERROR)
+    return _largest_distance(colours) > MAX_COLOUR_DISTANCE
+
+
+def _largest_distance(colours: np.ndarray) -> float:
+    """The distance in CIELAB of the region that differs most; see _colours_differ."""
     sample, source = cv2.cvtColor(colours / 255, cv2.COLOR_RGB2Lab)
-    return bool(np.linalg.norm(sample - source, axis=1).max() > MAX_COLOUR_DISTANCE)
+    return float(np.linalg.norm(sample - source, axis=1).max())
 
 
 def _at_keypoint_size(image: Image) -> np.ndarray:

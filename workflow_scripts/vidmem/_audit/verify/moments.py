@@ -12,8 +12,9 @@ import numpy as np
 
 from ..._datasets.recording import Recording
 from ...errors import ClipError
-from ..align.images import Image, scaling
-from ..align.movement import SEGMENT_S
+from ..align.images import DETAIL_SIGMAS, Image, scaling
+from ..align.in_time import SURE_CORRELATION
+from ..align.movement import SEGMENT_S, correlations_of
 from ..align.thumbnails import Thumbnail
 from ..extract.indexing import kept_thumbnails
 
@@ -96,6 +97,21 @@ class Moment:
         if len(self._decoded) <= self.frame - self.span.start:
             raise ClipError("undecodable", "its frames could not be read again")
         return self._decoded
+
+
+def at_frame_shown(source: Moment, sample: Image) -> Moment:
+    """A moment of a video at the frame that a small sample surely shows, if that is not its own frame. Else it is unchanged.
+
+    SSCD scores all frames of a small video alike if the sample is grainy, so it may match one that is a little off.
+    A registration of these two would follow whatever has moved between them.
+    """
+    if not sample.is_small or not source.is_video:
+        return source
+    frames = on_grid(source.greys, source.image, sample, scaling(sample.size, source.image.size)[:2])
+    correlations = correlations_of(sample.detail[None, ::2, ::2], band_pass(frames, DETAIL_SIGMAS))[0]
+    if correlations[source.frame - source.span.start] < SURE_CORRELATION <= correlations.max():
+        return source.at(source.span.start + int(correlations.argmax()))
+    return source
 
 
 def on_grid(greys: Sequence[np.ndarray], image: Image, sample: Image, warp: np.ndarray) -> np.ndarray:

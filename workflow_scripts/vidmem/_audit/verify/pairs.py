@@ -13,7 +13,7 @@ from ..align.mismatch import mismatch_of
 from ..align.movement import MIN_CHANGE_FRAMES, MIN_MOVING_LEVELS, Frames, correlations_of
 from ..align.overlays import EQUAL_CORRELATION, MIN_DIFFERING_DISTANCE, Overlay
 from .changes import OTHER_SPEED_COST, Change, share_without_camera, shared_change
-from .colours import is_recoloured_drawing
+from .colours import Colouring, colouring_of
 from .moments import Moment, band_pass, on_grid
 
 COARSE_SIGMAS = (1.5, 7.0)
@@ -95,9 +95,14 @@ class Pair:
         return self.overlay.inside[::2, ::2]
 
     @cached_property
+    def colouring(self) -> Colouring:
+        """How the colours of the matching frames differ."""
+        return colouring_of(self.overlay)
+
+    @property
     def is_recoloured(self) -> bool:
-        """Whether the matching frames are flat drawings in different colours."""
-        return is_recoloured_drawing(self.overlay)
+        """Whether the matching frames are flat drawings in different colours, so that the sample is no copy."""
+        return self.colouring is Colouring.OTHER
 
     @cached_property
     def moving_sides(self) -> int:

@@ -82,6 +82,8 @@ def _mirror_explains(pair: Overlay) -> bool:
 
 def has_backdrop(pair: Overlay) -> bool:
     """Whether the subjects stand before a plain backdrop. Their outline is then most of what is compared."""
+    if pair.grain:  # it hides the backdrop of the sample
+        return _backdrop_share(pair.source) >= MIN_BACKDROP_SHARE
     return (_backdrop_share(pair.sample) + _backdrop_share(pair.source)) / 2 >= MIN_BACKDROP_SHARE
 
 

@@ -106,7 +106,7 @@ def compare_with_rivals(
     rivals = takewhile(lambda _: beaten < MAX_RIVALS, rivals)
     for rival, moment in _readable(chain(rivals, other_moments)):
         rival_pair = Pair(pair.sample, moment)
-        if not _could_be_source(rival, rival_pair, pair, agreement, layouts) or rival_pair.is_recoloured:
+        if not _could_be_source(rival, rival_pair, pair, agreement, layouts) or rival_pair.colouring > pair.colouring:
             beaten += not rival.is_version
         elif is_same_footage(Pair(pair.source, rival_pair.source)):
             if rival.name:

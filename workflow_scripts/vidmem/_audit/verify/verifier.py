@@ -17,7 +17,7 @@ from .candidates import Match, keyframes_of
 from .copies import Finding, FrameComparer, judge_pair
 from .footage import Footage, Position
 from .layout import LayoutMatcher
-from .moments import SAMPLE_REACH_S, SOURCE_REACH_S, Moment
+from .moments import SAMPLE_REACH_S, SOURCE_REACH_S, Moment, at_frame_shown
 from .pairs import Pair
 from .rivals import COMPARED_ITEMS, MAX_RIVALS, Rival
 
@@ -88,7 +88,8 @@ class Verifier:
         return self._pair_at(self.footage.sample_position(match), self.footage.source_position(match))
 
     def _read_pair(self, sample: Position, source: Position) -> Pair:
-        return Pair(self.footage.moment(sample), self.footage.moment(source))
+        drawn, shown = self.footage.moment(sample), self.footage.moment(source)
+        return Pair(drawn, at_frame_shown(shown, drawn.image))
 
     def _rivals(self, match: Match, rivals: Iterable[Match]) -> Iterator[Rival]:
         for rival in rivals:
