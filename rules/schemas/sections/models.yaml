@@ -248,7 +248,7 @@ $defs:
         default: 8
       size:
         expert: true
-        description: Stored height and width in pixels. Defaults to the corpus's.
+        description: Stored height and width in pixels. Defaults to the corpus's, or to that of images that are far smaller.
         $ref: "#/$defs/size"
       fit:
         expert: true

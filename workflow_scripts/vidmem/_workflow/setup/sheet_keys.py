@@ -53,11 +53,20 @@ def training_sizes(sources: Iterable[Config]) -> list[list[int]]:
     """Each height and width in pixels that at least a quarter of the training items of a source have."""
     usual = set()
     for source in sources:
-        places = spread(_training_places(source), MEASURED_ITEMS)
-        with Guesses("sizes", source["path"]) as guesses:
-            sizes = Counter(tuple(guesses.of(place.part, [place.file], partial(_size_at, place))) for place in places)
-        usual |= {size for size, count in sizes.items() if size and 4 * count >= len(places)}
+        sizes = measured_training_sizes(source)
+        usual |= {size for size, count in Counter(sizes).items() if size and 4 * count >= len(sizes)}
     return sorted(map(list, usual))
+
+
+def measured_training_sizes(source: Config) -> list[tuple[int, ...]]:
+    """The sizes_at of MEASURED_ITEMS training items of a source."""
+    return sizes_at(spread(_training_places(source), MEASURED_ITEMS), source["path"])
+
+
+def sizes_at(places: Iterable[Place], path: str) -> list[tuple[int, ...]]:
+    """Height and width in pixels of some items of the source at a path; () for one that cannot be read."""
+    with Guesses("sizes", path) as guesses:
+        return [tuple(guesses.of(place.part, [place.file], partial(_size_at, place))) for place in places]
 
 
 def _size_at(place: Place) -> tuple[int, ...]:

@@ -43,6 +43,7 @@ from ..._listing.trainers.name_parts import FOOTAGE_SUFFIXES
 from ...errors import VidmemError
 from .shared_arrays import Claims, claims_of, lost_arrays, names_a_part
 from .sheet_keys import sheet_keys
+from .small_samples import sizes_of_small_samples
 from .stacks import searched_by_frame
 
 SIDES = ("training data", "held-out data", "samples")
@@ -226,8 +227,12 @@ def settle(config: Config) -> tuple[Added, list[str]]:
             if keys := sheet_keys(name, kept[name], sources):
                 added.setdefault(name, {}).update(keys)
     for corpus in config["corpora"]:
-        for name in searched_by_frame(config, corpus, {name: kept[name] for name in kept if sides[name][0] == corpus}):
+        entries = {name: kept[name] for name in kept if sides[name][0] == corpus}
+        for name in searched_by_frame(config, corpus, entries):
             added.setdefault(name, {})[EVERY_FRAME] = True
+        with_sheets = {name: keys | added.get(name, {}) for name, keys in entries.items()}
+        for name, size in sizes_of_small_samples(config, corpus, with_sheets).items():
+            added.setdefault(name, {})["size"] = size
     return added, notices
 
 
