@@ -27,6 +27,7 @@ import math
 import time
 from collections.abc import Callable, Sequence
 from dataclasses import asdict, dataclass, field
+from functools import partial
 from pathlib import Path
 
 import numpy as np
@@ -44,6 +45,7 @@ from ..._models.networks.precision import networks_of
 from ...errors import VidmemError
 from .acceptance import SIMILARITY, AreCopies, Similarity, accept
 from .adapters import InvertibleModel
+from .blind_spots import find_blind_spot
 from .conditioning import Conditioning
 from .draws import Draws, gradient_profile
 from .gradients import Gradients
@@ -87,7 +89,8 @@ class Inversion:
 
     Attributes:
         image_id: clip id of the image.
-        status: 'replicated', 'not_replicated' (within the given steps, or given up before) or 'diverged'.
+        status: 'replicated', 'not_replicated' (within the given steps, or given up before), or 'diverged' if it was not
+            replicated, and its noise or a sample of a test was not finite.
         score: divergence of a replicated image in nats per dimension; otherwise +inf, a censored value.
         mean_part, variance_part: the two parts of the divergence of the found noise.
         trace: similarity of the first noise's sample at every check (Acceptance.first).
@@ -138,6 +141,7 @@ class _Slot:
     diverged: bool = False
     scale: int = 0  # index of the guidance scale at that check; without one, at the latest check
     verified: bool | None = None  # see Inversion
+    has_broken_samples: bool = False  # whether a sample of a test was not finite
 
 
 class Inverter:
@@ -193,6 +197,8 @@ class Inverter:
             raise VidmemError("uniform or weighted", plan.times, "inversion.times")
         with frozen(model.pipeline):
             self.silence = model.silence(plan.acceptance.scales)
+        with frozen(model.pipeline), full_precision(), one_network_at_a_time(networks_of(model.pipeline).values()):
+            self.blind_spot = find_blind_spot(model) if plan.skip_blind_spot else None
         self.gradients = Gradients(model, slots * plan.batch)
         self.profile: torch.Tensor | None = None
 
@@ -325,7 +331,7 @@ class Inverter:
         def errors_of(rows: slice) -> torch.Tensor:
             own = {name: value[rows] for name, value in told.items()}
             output = model.predict(noisy[rows], model.path.network_time(times[rows]), own)
-            return counts[rows] * prediction_error(model.path, clean[rows], noisy[rows], output, times[rows])
+            return counts[rows] * prediction_error(model.path, clean[rows], noisy[rows], output, times[rows], self.blind_spot)
 
         errors, gradients = self.gradients.of(errors_of, len(noisy), 1 / batch, penalty, list(free.values()))
         self._adam(dict(zip(free, gradients, strict=True)))
@@ -357,6 +363,7 @@ class Inverter:
         streams = [self._stream(slot, "test") for slot in slots]
         noise = torch.stack([_normal((plan.acceptance.samples, *self.model.shape), stream) for stream in streams])
         starts = state["mean"][:, None] + (state["log_variance"] / 2).exp()[:, None] * noise
+        starts = self._levelled(starts, state["clean"][:, None])
         told = self.conditioning.told(state, streams, 1)  # an image's noises share one soft prompt, as in the official code
         parts = torch.stack(divergence(state["mean"], state["log_variance"])).tolist()
         finite = torch.isfinite(starts.flatten(1)).all(1).tolist()
@@ -376,6 +383,10 @@ class Inverter:
             elif not slot.best:
                 slot.scale = int(outcome.scale[place])
 
+    def _levelled(self, starts: torch.Tensor, clean: torch.Tensor) -> torch.Tensor:
+        """The initial noises as a test samples from them. They change only for a model with a blind spot."""
+        return starts if self.blind_spot is None else self.blind_spot.levelled(starts, clean, self.model.path)
+
     def _compare(
         self, slots: list[_Slot], starts: torch.Tensor, told: State, likeness: np.ndarray
     ) -> tuple[Similarity, AreCopies]:
@@ -393,18 +404,11 @@ class Inverter:
             own = {name: value[index] for name, value in told.items()}
             chosen = torch.tensor(scales[scale], dtype=torch.float32)
             streams = [self._stream(slots[i], f"sampler {j} {k}") for i, j, k in zip(image, noise, scale, strict=True)]
-            frames = sample(
-                self.model,
-                starts[index, torch.from_numpy(noise)],
-                own,
-                self.silence,
-                chosen,
-                plan.sampler,
-                plan.sampler_steps,
-                streams,
-                [requests[place] for place in image],
-                plan.keep_clipping,
-            )
+            how = plan.sampler, plan.sampler_steps, streams, [requests[place] for place in image], plan.keep_clipping
+            with self.model.watching_samples() as are_finite:
+                frames = sample(self.model, starts[index, torch.from_numpy(noise)], own, self.silence, chosen, *how)
+            for place, is_finite in zip(image, are_finite, strict=True):
+                slots[place].has_broken_samples |= not is_finite
             found = np.asarray(self.describe(frames.reshape(-1, *frames.shape[2:])), np.float32)
             wanted = np.stack([self.wanted[slots[i].target] for i in image])
             # Each frame is compared with the target's frame at its place; the least similar frame counts for the clip.
@@ -443,13 +447,14 @@ class Inverter:
         return refined or slot.diverged or hopeless or steps >= plan.steps
 
     def _outcome(self, slot: _Slot, place: int, parts: list[float]) -> Inversion:
-        status = "replicated" if slot.best else "diverged" if slot.diverged else "not_replicated"
+        status = "replicated" if slot.best else "diverged" if slot.diverged or slot.has_broken_samples else "not_replicated"
         found = slot.best or {name: self.state[name][place].cpu() for name in self.optimised}
         if slot.best:
             parts = [float(part) for part in divergence(found["mean"][None], found["log_variance"][None])]
         scale, stream = self.plan.acceptance.scales[slot.scale], self._stream(slot, "replay")
-        caption = self.targets[slot.target].caption
-        replays = replay(self.model, found, self.plan, self.plan.replays, stream, caption, scale, self._given(slot.target))
+        caption, given = self.targets[slot.target].caption, self._given(slot.target)
+        level = partial(self._levelled, clean=self.state["clean"][place, None])
+        replays = replay(self.model, found, self.plan, self.plan.replays, stream, caption, scale, given, level)
         arrays = {name: value.numpy() for name, value in found.items()}
         return Inversion(
             self.targets[slot.target].image_id, status, slot.score, parts[0], parts[1], slot.trace,
@@ -463,6 +468,7 @@ class Inverter:
         """Digests of all that decides the result: on this device, and then on the others."""
         images = [(target.image_id, hash_frames(target.frames), target.caption) for target in targets]
         plan = asdict(self.plan)
+        del plan["skip_blind_spot"]  # it follows from the preset, and stored checkpoints do not name it
         for fields, switch in ((plan, "keep_clipping"), (plan["acceptance"], "verify")):
             if not fields[switch]:  # stored checkpoints name these only if they are on
                 del fields[switch]
@@ -508,6 +514,7 @@ def replay(
     caption: str = "",
     scale: float = 1.0,
     first_frames: np.ndarray | None = None,
+    level: Callable[[torch.Tensor], torch.Tensor] = torch.clone,
 ) -> np.ndarray:
     """Draw samples from the noise that an inversion found, and as many from the prior with the same prompt.
 
@@ -520,6 +527,7 @@ def replay(
         caption: caption of the target, for the mode caption.
         scale: guidance scale.
         first_frames: the frames that the model is given; see CalledModel.embed.
+        level: what a test does to the found noises before it samples from them.
 
     Returns:
         uint8 [2, count, T, H, W, 3].
@@ -528,7 +536,7 @@ def replay(
         return np.zeros((2, 0, model.frames, *model.size, 3), np.uint8)
     conditioning, found = Conditioning(model, plan.mode), {name: value.to(model.device) for name, value in found.items()}
     noise = _normal((count, *model.shape), stream)
-    starts = torch.cat([found["mean"] + (found["log_variance"] / 2).exp() * noise, noise])
+    starts = torch.cat([level(found["mean"] + (found["log_variance"] / 2).exp() * noise), noise])
     state = {name: value[None] for name, value in found.items()} | conditioning.given(caption, first_frames)
     told = {name: value.expand(2 * count, *value.shape[1:]) for name, value in conditioning.told(state, [stream], 1).items()}
     scales, streams = torch.full((2 * count,), scale), [stream] * (2 * count)

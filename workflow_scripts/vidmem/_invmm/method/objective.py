@@ -12,6 +12,7 @@ import torch
 
 if TYPE_CHECKING:
     from ..._models.noising import DiffusionPath, FlowPath
+    from .blind_spots import BlindSpot
 
 
 def divergence(mean: torch.Tensor, log_variance: torch.Tensor) -> tuple[torch.Tensor, torch.Tensor]:
@@ -29,7 +30,12 @@ def divergence(mean: torch.Tensor, log_variance: torch.Tensor) -> tuple[torch.Te
 
 
 def prediction_error(
-    path: DiffusionPath | FlowPath, clean: torch.Tensor, noisy: torch.Tensor, output: torch.Tensor, times: torch.Tensor
+    path: DiffusionPath | FlowPath,
+    clean: torch.Tensor,
+    noisy: torch.Tensor,
+    output: torch.Tensor,
+    times: torch.Tensor,
+    blind_spot: BlindSpot | None = None,
 ) -> torch.Tensor:
     """Squared error of the denoised target, mean over the elements, float32 [N].
 
@@ -39,6 +45,9 @@ def prediction_error(
         noisy: targets with noise at the times, [N, ...].
         output: output of the network, [N, ...].
         times: times [N] on the scale of the path.
+        blind_spot: what the network cannot see, and the error leaves out. None gives the paper's error.
     """
     error = path.denoised(noisy.float(), output.float(), times) - clean.float()
+    if blind_spot is not None:
+        error = blind_spot.visible_part(error, noisy.float())
     return error.square().flatten(1).mean(1)

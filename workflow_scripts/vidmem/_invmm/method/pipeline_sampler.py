@@ -135,4 +135,5 @@ def _generate(model: InvertibleModel, adapter: PipelineAdapter, starts: torch.Te
         raise VidmemError("initial noise from the generator of each sample", "fewer draws in a batch", adapter.spec.pipeline)
     if frames.shape[1:4] != (model.frames, *model.size):
         raise VidmemError(f"samples of {model.frames} frames of {model.size}", frames.shape[1:4], adapter.spec.pipeline)
+    model.note_samples([bool(np.isfinite(sample).all()) for sample in frames])
     return np.round(np.nan_to_num(frames, copy=False).clip(0, 1) * 255).astype(np.uint8)

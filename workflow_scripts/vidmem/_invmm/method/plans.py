@@ -89,6 +89,7 @@ class InversionPlan:
         give_up_after: steps after which an image is given up whose best similarity lies below give_up_below; 0 for never.
         replays: number of samples drawn at the end from the found noise, and again from the prior, for people to look at.
         keep_clipping: whether a sampler that stands in for the model's own clips and thresholds as that does.
+        skip_blind_spot: whether the loss and the test leave out what the network cannot see; see blind_spots.py.
     """
 
     weights: WeightRule
@@ -109,11 +110,18 @@ class InversionPlan:
     give_up_below: float = 0.4
     replays: int = 0
     keep_clipping: bool = False
+    skip_blind_spot: bool = False
 
 
 _SCALES = tuple(float(scale) for scale in range(1, 8))
 _SMALL = InversionPlan(
-    WeightRule(25, 1e-3), AcceptanceRule(verify=True), steps=300, batch=8, sampler_steps=20, keep_clipping=True
+    WeightRule(25, 1e-3),
+    AcceptanceRule(verify=True),
+    steps=300,
+    batch=8,
+    sampler_steps=20,
+    keep_clipping=True,
+    skip_blind_spot=True,
 )
 
 PRESETS = {
@@ -156,6 +164,7 @@ PRESETS = {
         mode="caption",
         prior_check=True,
         keep_clipping=True,
+        skip_blind_spot=True,
     ),
 }
 

@@ -66,6 +66,7 @@ class CalledModel:
         self.size, self.frames, self.video = (spec.size[0], spec.size[1]), spec.frames, spec.frames > 1
         self.given_frames = spec.given_frames or int(bool(spec.first_frame))
         self.uses_tiling, self._guidance = False, 1.0
+        self._are_finite: list[bool] | None = None
         self._decoded_at_once = max(1, DECODED_PIXELS // (self.frames * self.size[0] * self.size[1]))
         self.trial_prompts = list(getattr(self.pipeline, "trial_prompts", ()) or ("", TRIAL_PROMPT))
         try:
@@ -159,7 +160,7 @@ class CalledModel:
             VidmemError: the model is given frames, which are no part of these latents.
         """
         if self.autoencoder is None:
-            return _as_bytes(samples.transpose(1, 2) if len(self.shape) == 4 else samples[:, None])
+            return self._as_bytes(samples.transpose(1, 2) if len(self.shape) == 4 else samples[:, None])
         if self.given_frames:
             hint = "sampler: pipeline"
             raise VidmemError("a model that starts from noise alone", "given frames", type(self.pipeline).__name__, hint)
@@ -197,6 +198,20 @@ class CalledModel:
             return work()
         finally:
             self.autoencoder.disable_tiling()
+
+    @contextmanager
+    def watching_samples(self) -> Iterator[list[bool]]:
+        """A list that gets, for each sample that is made, whether all its values were finite. Its bytes no longer show that."""
+        self._are_finite = []
+        try:
+            yield self._are_finite
+        finally:
+            self._are_finite = None
+
+    def note_samples(self, are_finite: Sequence[bool]) -> None:
+        """Tell `watching_samples` of some new samples."""
+        if self._are_finite is not None:
+            self._are_finite += are_finite
 
     def request(self, prompt: str, first_frames: np.ndarray | None, sample: int = 0) -> Request:
         """The request for one sample; see `embed`."""
@@ -275,18 +290,20 @@ class CalledModel:
             pixels = torch.cat([self.autoencoder.decode(part, *call.given, **call.named)[0] for part, call in parts])
         else:
             pixels = self.autoencoder.decode(codes.flatten(0, 1)).sample
-        return _as_bytes(pixels.transpose(1, 2) if pixels.ndim == 5 else pixels.unflatten(0, (len(codes), -1)))
+        return self._as_bytes(pixels.transpose(1, 2) if pixels.ndim == 5 else pixels.unflatten(0, (len(codes), -1)))
+
+    def _as_bytes(self, pixels: torch.Tensor) -> np.ndarray:
+        """Pixels [N, T, C, H, W] in -1..1 as uint8 [N, T, H, W, 3]. NaN becomes black."""
+        pixels = pixels.repeat(1, 1, 3, 1, 1) if pixels.shape[2] == 1 else pixels
+        levels = (pixels.float().nan_to_num(-1).clamp(-1, 1) + 1) * 127.5
+        frames = levels.round().to(torch.uint8).permute(0, 1, 3, 4, 2).cpu().numpy()
+        self.note_samples(pixels.isfinite().flatten(1).all(1).tolist())
+        return frames
 
 
 def _has_own_arguments(call: DecoderCall) -> bool:
     named = [value for name, value in call.named.items() if name not in ("return_dict", "generator")]
     return any(value is not None for value in (*call.given, *named))
-
-
-def _as_bytes(pixels: torch.Tensor) -> np.ndarray:
-    """Pixels [N, T, C, H, W] in -1..1 as uint8 [N, T, H, W, 3]."""
-    pixels = pixels.repeat(1, 1, 3, 1, 1) if pixels.shape[2] == 1 else pixels
-    return ((pixels.float().clamp(-1, 1) + 1) * 127.5).round().to(torch.uint8).permute(0, 1, 3, 4, 2).cpu().numpy()
 
 
 def _unserved(error: Exception, pipeline: str) -> UnservedModel:
