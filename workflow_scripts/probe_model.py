@@ -16,7 +16,7 @@ def probe_model(inputs, params, corpora: dict, name: str, device, threads: int, 
     from vidmem._invmm.method.chance import COLUMNS, COMPARED, chance_rows, middle_frames, plain_sample_count
     from vidmem._invmm.method.inputs import load_describer, load_judge, load_model, load_targets, plain_samples
     from vidmem._invmm.method.membership import guidance_magnitude, membership_scores
-    from vidmem._invmm.method.ordinary import ordinary_counts
+    from vidmem._invmm.method.ordinary import OrdinarySamples
     from vidmem._invmm.method.plans import configured_plan
     from vidmem._invmm.method.stand_in import check_sampler
     from vidmem._models.generation.limits import needs_caption
@@ -40,7 +40,8 @@ def probe_model(inputs, params, corpora: dict, name: str, device, threads: int, 
         count, first_frames = plain_sample_count(len(targets[0].frames)), [given[one] for one in trained["clip_id"]]
         samples = plain_samples(model, plan, captions, count, seed, first_frames)
         judge = load_judge(frames, model, inversion, seed, describe, inputs.weights)
-        evidence |= ordinary_counts(model, plan, describe, judge, targets, samples, seed)
+        ordinary = OrdinarySamples(model, plan, describe, judge, seed)
+        evidence |= pd.DataFrame(map(ordinary.counts, targets)).to_dict("list")
         prompt, beginning = targets[0].caption if plan.mode == "caption" else "", targets[0].frames[: model.given_frames]
         sampler = check_sampler(model, plan, describe, prompt, beginning, seed)
     pictures = (middle_frames(samples), middle_frames([target.frames for target in every]))

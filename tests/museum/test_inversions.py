@@ -19,6 +19,7 @@ def test_it_is_resumed_with_its_scores(weights, user_cache, tmp_path, monkeypatc
     monkeypatch.setattr("vidmem._models.download.commit_of", lambda *_: model["revision"])  # the hub may have a newer one
     monkeypatch.setattr("vidmem._cli.invert_command._quiet_libraries", lambda: None)  # other tests read their messages
     monkeypatch.setattr("vidmem._invmm.method.engine.Inverter._advance", lambda _: pytest.fail("it was inverted again"))
+    monkeypatch.setattr("vidmem._invmm.method.chance.SAMPLES", 1)  # each ordinary sample of this model takes a second
     monkeypatch.setattr(sys, "argv", ["vidmem", *INVERT, "--weights", str(weights / "sscd_int8")])
     monkeypatch.chdir(tmp_path)
     assert main() == 0

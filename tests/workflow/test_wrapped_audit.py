@@ -123,3 +123,24 @@ def test_a_model_of_classes_is_audited_and_inverted_without_an_empty_prompt(fold
     scores = pd.read_csv(folder / "results/one/tables/invmm_scores.csv").groupby("split")
     assert scores["n_shown"].sum().to_dict() == {"heldout": 0, "member": 6}
     assert pd.read_csv(folder / "results/one/tables/matches.csv").query("verified")["training_file"].nunique() == 3
+
+
+OVERFLOWING = """
+import torch, vidmem
+from unet import BETAS, Recaller, digit, per_sample, pixels_of
+
+def load():
+    net = Recaller(pixels_of(digit("3")))
+    overflowing = lambda x, t: torch.where(per_sample(t < 300, x), torch.nan, net(x, t))
+    return vidmem.wrap(overflowing, (1, 28, 28), betas=BETAS)
+"""
+
+
+def test_a_configuration_does_not_clear_a_model_whose_samples_are_nan(folder):
+    (folder / "my_model.py").write_text(OVERFLOWING)
+    (folder / "audit.yaml").write_text(yaml.safe_dump(configuration()))
+    ended = succeeded(folder, "audit.yaml", "--cores", "1", "--", "inversion")
+    images = pd.read_csv(folder / "results/one/tables/invmm_images.csv")
+    assert set(zip(images["doubt"], images["n_not_finite"], strict=True)) == {("not_finite", 48)}
+    assert "inconclusive for 6 items, because the model gives NaN" in ended.stdout + ended.stderr
+    assert "inconclusive: not finite" in (folder / "results/one/tables/invmm_images.md").read_text(encoding="utf-8")

@@ -8,8 +8,10 @@ outputs:
     magnitude:
       float64 3: [39.3683, 40.8184, 37.2988, 39.9029]
     model: '["stills", "stills", "stills"]'
+    n_not_finite: '[0, 0, 0]'
     n_ordinary: '[2, 2, 2]'
     n_shown: '[0, 0, 0]'
+    n_verified: '[0, 0, 0]'
     own_sampler: '["DDIMScheduler", "DDIMScheduler", "DDIMScheduler"]'
     sampler: '["DDIMScheduler", "DDIMScheduler", "DDIMScheduler"]'
     sampler_is_alike: '[true, true, true]'

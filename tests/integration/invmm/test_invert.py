@@ -96,6 +96,8 @@ def test_a_memorized_image_scores_zero_and_ranks_above_the_baseline(recalling, s
         "replicated": 1,
         "replicated_from_prior": 1,
         "out_of_reach": 0,
+        "inconclusive": 0,
+        "copied": 1,
         "median_score": 0,
     }
     assert (result.summary["held_out"]["inverted"], result.summary["settings"]["mode"], result.page) == (2, "none", None)
@@ -300,3 +302,17 @@ def test_an_adapter_in_the_cache_of_the_hub_keeps_its_name(saved, tmp_path):
 def test_a_stated_mode_needs_its_captions(command, saved, tmp_path):
     shutil.copy(tmp_path / "clips/a.mp4", tmp_path / "clips/bare.mp4")
     refused(lambda: vidmem.invert("clips", saved("WanPipeline"), mode="caption"), "a caption of every item", "bare.mp4")
+
+
+def test_inversions_that_had_the_empty_prompt_for_a_missing_caption_go_on(command, saved, tmp_path, monkeypatch):
+    (tmp_path / "clips/a.txt").unlink()
+    keys = {"size": (32, 32), "frames": 1, "plan": QUICK, "arguments": {"max_sequence_length": 8}, "out": "out"}
+    monkeypatch.setattr("vidmem._invmm.method.chance.SAMPLES", 1)
+    first = vidmem.invert("clips", saved("WanPipeline"), mode="empty", progress=False, **keys)
+    monkeypatch.setattr(Inverter, "_advance", lambda _: pytest.fail("it was inverted again"))
+    for removed in ((), ("invmm.json", "inversions/*.checks.json")):  # a finished run, and a stopped one of the last release
+        for file in [file for pattern in removed for file in Path("out").glob(pattern)]:
+            file.unlink()
+        again = vidmem.invert("clips", saved("WanPipeline"), progress=False, **keys)
+        pd.testing.assert_frame_equal(again.scores, first.scores)
+        assert "For captions, take another name" in str(again)

@@ -13,7 +13,7 @@ from inverted_cases import PLAN, describe
 from vidmem._invmm.method.acceptance import AcceptanceRule
 from vidmem._invmm.method.adapters import InvertibleModel
 from vidmem._invmm.method.engine import Inverter, Target
-from vidmem._invmm.method.ordinary import ordinary_counts
+from vidmem._invmm.method.ordinary import MIN_JUDGED, OrdinarySamples
 from vidmem._invmm.method.plans import PRESETS
 from vidmem._invmm.method.replicas import Likeness, ReplicaJudge
 
@@ -27,12 +27,13 @@ def three():
 
 
 @pytest.mark.parametrize("preset", ["general", "ddpm"])
-def test_an_unseen_digit_passes_only_the_papers_test_and_does_not_verify(three, weights, preset, tmp_path):
+def test_an_unseen_digit_passes_only_the_papers_test_and_does_not_verify(three, weights, preset, tmp_path, monkeypatch):
+    monkeypatch.setattr("vidmem._invmm.method.chance.SAMPLES", 1)
     keys = {"max_steps": 1, "steps": 4, "plan": {"samples": 2, "batch": 1}, "progress": False, "out": tmp_path}
     result = vidmem.invert({"3": digit("3")}, three, {"5": digit("5")}, preset=preset, weights=weights / "sscd_int8", **keys)
     own, unseen = sorted(json.loads((tmp_path / "invmm.json").read_text())["scores"], key=lambda row: row["item"])
     assert (own["status"], own["verified"]) == ("replicated", True)
-    assert unseen["best_similarity"] > 0.5
+    assert (unseen["best_similarity"] > 0.5, unseen["n_verified"], unseen["inconclusive"]) == (True, 0, False)
     is_papers = preset == "ddpm"
     assert (unseen["status"], unseen["verified"]) == (("replicated", False) if is_papers else ("not_replicated", None))
     assert ("may be look-alikes" in str(result)) == is_papers
@@ -42,6 +43,7 @@ def test_only_our_presets_have_our_test():
     papers = {name for name, plan in PRESETS.items() if not plan.acceptance.verify and not plan.keep_clipping}
     assert papers == {"ddpm", "ldm", "sd1", "sd2", "sd3"}
     assert all(plan.acceptance.verify and plan.keep_clipping for name, plan in PRESETS.items() if name not in papers)
+    assert {name for name, plan in PRESETS.items() if not plan.skip_blind_spot} == papers
 
 
 def texture(stream, side=48):
@@ -93,7 +95,11 @@ def test_a_checkpoint_under_the_papers_test_is_not_resumed_under_ours(three, tmp
     assert [one.status for one in Inverter(model, STRICT, describe, 0).run(targets, file)] == ["replicated", "not_replicated"]
 
 
-def test_ordinary_samples_count_if_they_pass_the_test(three):
-    targets, plain = [Target(name, DIGITS[name]) for name in "357"], np.stack([DIGITS[name] for name in "3352"])
-    found = ordinary_counts(InvertibleModel(three), STRICT, describe, ReplicaJudge(describe), targets, plain, 0)
-    assert (found["n_shown"].tolist(), found["n_ordinary"].tolist()) == ([2, 1, 0], [4, 4, 4])
+@pytest.mark.parametrize(("threshold", "verify", "shown"), [(-1, True, 0), (-1, False, 12), (2, True, 0)])
+def test_only_copies_verify_among_ordinary_samples_whatever_the_test_is(three, threshold, verify, shown, monkeypatch):
+    monkeypatch.setattr("vidmem._invmm.method.chance.SAMPLES", 12)
+    plan = replace(STRICT, acceptance=AcceptanceRule(2, threshold=threshold, verify=verify))
+    ordinary = OrdinarySamples(InvertibleModel(three), plan, describe, ReplicaJudge(describe), 0)
+    own, other = (ordinary.counts(Target(name, DIGITS[name])) for name in "35")
+    copies = 12 if threshold < 1 else MIN_JUDGED
+    assert (own, other) == ((12, copies, copies, 0), (12, shown, 0, 0))

@@ -23,6 +23,7 @@ QUICK = ("--max-steps", "1", "--steps", "2", "--plan", "batch=1", "--plan", "sam
 def invert(root, weights, user_cache, tmp_path, monkeypatch, capsys):
     """Runs the command on some items, and gives its exit status and what it said."""
     monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr("vidmem._invmm.method.chance.SAMPLES", 1)
     monkeypatch.setattr("vidmem._cli.invert_command._quiet_libraries", lambda: None)  # other tests read their messages
     for name in ("chelsea", "rocket"):
         write_photograph(name, Path(f"{name}.png"), (32, 32))

@@ -60,7 +60,7 @@ def add_invert_options(parser: argparse.ArgumentParser) -> None:
     search.add_argument(
         "--mode",
         choices=["caption", "empty", "prompt", "embedding"],
-        help="what the model is conditioned on; default: caption, if all items have one",
+        help="what the model is conditioned on; default: caption, with the empty prompt for an item that has none",
     )
     search.add_argument(
         "--preset", metavar="NAME", help="the hyperparameters: general, or those of the paper, such as ddpm; default: general"

@@ -25,6 +25,7 @@ pytestmark = pytest.mark.usefixtures("pixels_for_sscd")
 def pixels_for_sscd(monkeypatch):
     monkeypatch.setattr(call, "user_weights", lambda *given: Path(__file__))
     monkeypatch.setattr(call, "load_describer", lambda *given: describe)
+    monkeypatch.setattr("vidmem._invmm.method.chance.SAMPLES", 2)
 
 
 def velocity(x, t):

@@ -51,8 +51,8 @@ def test_network_evaluations_are_counted_by_hand(tiny):
     # One image a number of copies and side (16, 4, 1, held out), two seeds. At best 25 steps of 8 there and back and one test
     # of 8 x 20; at worst 300 steps, 12 such tests, and twice three replays.
     assert calls["invert_images", "back"] == Span(8 * (2 * 25 * 8 + 160), 8 * (2 * 300 * 8 + 12 * 160 + 120))
-    # 10 x 4 losses, 13 passes of the round trip; 48 samples of 20 steps.
-    assert calls["probe_model", "back"] == Span.of(4 * 53 + 48 * 20)
+    # 10 x 4 losses, 13 passes of the round trip; 48 samples of 20 steps by the test's sampler, and 48 by the own one.
+    assert calls["probe_model", "back"] == Span.of(4 * 53 + 2 * 48 * 20)
 
 
 def test_no_guidance_means_one_pass(tiny, schema):

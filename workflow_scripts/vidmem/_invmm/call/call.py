@@ -2,25 +2,21 @@
 
 from __future__ import annotations
 
-import math
 import sys
 import tempfile
-import time
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import AbstractContextManager, nullcontext
 from dataclasses import dataclass, replace
 from inspect import signature
 from pathlib import Path
 from typing import Any
 
-import numpy as np
 import torch
-from tqdm import tqdm
 
 from ..._api.calls import has_gpu
 from ..._api.python_objects import is_path
 from ..._audit.extract.descriptors import PRESETS, layout_weights_of
-from ..._base.hashes import hash_file, hash_frames
+from ..._base.hashes import hash_file
 from ..._base.identity import hash_text
 from ..._base.json_objects import read_object
 from ..._base.levels import keys_of_side
@@ -38,18 +34,18 @@ from ..._models.signatures import call_of
 from ..._models.wrapping.pipelines import WrappedPipeline
 from ..._run.door import RunFolder
 from ..._upgrade.caches import remove_old_frames
-from ..._upgrade.inversions import checkpoint_recipe
-from ..._video.frames import fit_frames
+from ..._upgrade.inversions import checkpoint_recipe, has_blanked_prompts
 from ..._weights.fetch import user_weights
 from ..._weights.pinned import origin_of, weights_hash
 from ..._workflow.loading.choice import stated_loading
 from ...errors import VidmemError
-from ..method.adapters import InvertibleModel
-from ..method.engine import Inverter, Target
+from ..check_words import sampler_lines
+from ..method.engine import Inverter
 from ..method.inputs import load_describer, model_around
-from ..method.replicas import Describe, ReplicaJudge
+from ..method.replicas import ReplicaJudge
 from ..planning.cost import InversionCost
-from ..summary import InvertedItem, inversion_table, item_name, sampler_lines, score_text
+from ..summary import inversion_table
+from .each_item import inverted_items, targets_of
 from .items import read_items, side_of
 from .labels import label_of
 from .models import (
@@ -69,8 +65,6 @@ from .store import Store
 
 LOADING = "loading.json"
 """File with the number format of the inversions in a folder."""
-SHOWN_FRAMES, SHOWN_SIDE = 3, 192
-"""Frames of each video that the page shows, and their longest side in pixels."""
 
 
 @dataclass(frozen=True)
@@ -140,7 +134,9 @@ def invert(
     """Measure how strongly a model has memorized each item, by InvMM (Ma et al. 2405.05846).
 
     The score is the distance from the prior of a distribution of initial noise from which the model replicates the item.
-    A low score means strong memorization. A video's first frames are inverted, cropped to the model's aspect ratio.
+    A low score means strong memorization. Each item also gets its denoising loss, and the number of its copies among ordinary
+    samples. Where these contradict a failed inversion, the item is inconclusive.
+    A video's first frames are inverted, cropped to the model's aspect ratio.
 
     Args:
         items: images or videos, in any form that `scan` takes as training data. A .txt beside a file is its caption.
@@ -155,7 +151,7 @@ def invert(
         sampler: a scheduler class of diffusers in place of the saved one.
         arguments: further arguments of the pipeline's call.
         max_steps: optimization steps after which an item counts as not replicated; 200 by default.
-        mode: how the model is conditioned: 'caption', or 'empty' if an item has no caption.
+        mode: how the model is conditioned: by default 'caption', with the empty prompt for an item that has none.
             docs/reference/methods/inversion.md has further modes.
         preset, plan: hyperparameters, and changes of them such as ``{"batch": 8}``. The default preset is 'general'.
         seed: seed of the optimization.
@@ -217,7 +213,7 @@ def prepare(items: Any, model: Any, held_out: Any, options: Options, scratch: Pa
 
 def run(prepared: Prepared, folder: Path) -> InversionResult:
     """Load the model and invert all items. `folder` keeps what a later run needs to go on."""
-    prepared = with_stored_dtype(prepared, folder)
+    prepared = _with_stored_mode(with_stored_dtype(prepared, folder), folder)
     settings, options = prepared.settings, prepared.options
     device = "cuda" if has_gpu(options.device) else "cpu"
     if options.offloads and device == "cpu":
@@ -251,12 +247,12 @@ def run(prepared: Prepared, folder: Path) -> InversionResult:
         items = (model.as_drawn(frames) for _, frames, reason in read_items(settings.corpus, settings.items) if not reason)
         judge = ReplicaJudge(describe, items, layout_weights_of(PRESETS[inversion["descriptor"]], weights))
         inverter = Inverter(model, settings.plan, describe, options.seed, slots=1, judge=judge)
-        sampler = store.sampler_of(inverter, _targets(inverter, settings))
+        sampler = store.sampler_of(inverter, targets_of(inverter, settings))
         if options.progress:
             # The answer names every stand-in. Only one that draws differently is a reason to stop before the work.
             for line in [] if sampler.is_alike else sampler_lines(sampler._asdict()):
                 print(line, file=sys.stderr)
-        found = list(_inverted(inverter, settings, store, sampler.is_alike, options.progress))
+        found = list(inverted_items(inverter, settings, store, sampler.is_alike, options.progress))
     about = _about(prepared.label, digest, settings, inverter, options.seed)
     about |= {"weights": origin_of(weights_hash(weights)), "sampler": sampler.used}
     return InversionResult.of_items(inversion_table(found, sampler.is_alike), about, found, settings.notes, sampler._asdict())
@@ -272,61 +268,14 @@ def with_stored_dtype(prepared: Prepared, folder: Path) -> Prepared:
     return replace(prepared, options=replace(prepared.options, dtype=stored.get("dtype")))
 
 
-def _target(inverter: Inverter, frames: np.ndarray, caption: str) -> Target:
-    """The pixels seed the optimization, so a score does not depend on the name of a file, nor on the order of the items."""
-    return Target(hash_frames(frames), frames, inverter.conditioning.prompt(caption))
-
-
-def _targets(inverter: Inverter, settings: Settings) -> Iterator[Target]:
-    for one, frames, reason in read_items(settings.corpus, settings.items):
-        if not reason:
-            yield _target(inverter, frames, one.item.caption)
-
-
-def _inverted(
-    inverter: Inverter, settings: Settings, store: Store, sampler_is_alike: bool | None, progress: bool
-) -> Iterator[InvertedItem]:
-    """Invert one item after the other. Each has its own checkpoint, so that further items do not repeat the work."""
-    for number, (one, frames, reason) in enumerate(read_items(settings.corpus, settings.items), 1):
-        item = InvertedItem(one.item.name, one.is_held_out, one.item.caption, reason, start_s=one.item.start_s)
-        place, began = f"item {number} of {len(settings.items)}", time.monotonic()
-        if not reason:
-            item = replace(item, autoencoder_similarity=_autoencoder_similarity(inverter.model, inverter.describe, frames))
-            if progress and item.autoencoder_similarity < inverter.plan.acceptance.threshold:  # a test may be hours away
-                print(f"{place} is out of the autoencoder's reach, so expect no score. Try a larger size.", file=sys.stderr)
-            tests = inverter.plan.steps // inverter.plan.weights.check_every
-            with tqdm(total=tests, desc=place, unit="test", leave=False, disable=None if progress else True) as bar:
-                item = _invert_one(inverter, item, frames, store, bar)
-        if progress:
-            (row,) = inversion_table([item], sampler_is_alike).to_dict("records")
-            is_resumed = item.inversion is not None and item.inversion.seconds > time.monotonic() - began
-            print(f"{place}, {item_name(row)}: {score_text(row)}{' (resumed)' * is_resumed}", file=sys.stderr)
-        yield item
-
-
-def _invert_one(inverter: Inverter, listed: InvertedItem, frames: np.ndarray, store: Store, bar: tqdm) -> InvertedItem:
-    target = _target(inverter, frames, listed.caption)
-    checkpoint = store.checkpoint(target, inverter.seed)
-    (found,) = inverter.run([target], checkpoint, 1, lambda *counts: bar.update(), store.identity, keep=True)
-    shown = [_thumbnails(clip) for clip in (frames, *found.replays[:, 0])]
-    lean = replace(found, mean=np.zeros(0), log_variance=np.zeros(0), replays=np.zeros(0), prompt={})  # memory must not grow
-    return replace(listed, inversion=lean, shown=shown)
-
-
-def _autoencoder_similarity(model: InvertibleModel, describe: Describe, frames: np.ndarray) -> float:
-    """Similarity of an item to its own reconstruction, as a test measures it; NaN for a model of pixels."""
-    if model.autoencoder is None:
-        return math.nan
-    own, again = (np.asarray(describe(clip), np.float32) for clip in (model.as_drawn(frames), model.reconstruct(frames)))
-    return float((own * again).sum(1).min())
-
-
-def _thumbnails(frames: np.ndarray) -> np.ndarray:
-    """Some small frames of a clip side by side, uint8 [h, w, 3]."""
-    chosen = frames[np.unique(np.linspace(0, len(frames) - 1, SHOWN_FRAMES).round().astype(int))]
-    scale = min(1.0, SHOWN_SIDE / max(frames.shape[1:3]))
-    height, width = (max(1, round(side * scale)) for side in frames.shape[1:3])
-    return np.concatenate(list(fit_frames(chosen, (height, width), "stretch")), axis=1)
+def _with_stored_mode(prepared: Prepared, folder: Path) -> Prepared:
+    """Go on with the empty prompt for all items, if the stored inversions had it because of a missing caption."""
+    settings = prepared.settings
+    if settings.plan.mode != "caption" or not settings.uncaptioned or not has_blanked_prompts(folder):
+        return prepared
+    note = "The stored inversions had the empty prompt for all items, and so have the others. For captions, take another name."
+    kept = replace(settings, inversion=settings.inversion | {"mode": "empty"}, choices=[*settings.choices, note])
+    return replace(prepared, settings=kept)
 
 
 def _about(label: str, digest: str | None, settings: Settings, inverter: Inverter, seed: int) -> dict[str, Any]:

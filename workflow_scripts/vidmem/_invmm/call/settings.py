@@ -9,6 +9,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
+from ..._base.text import short_name, some
 from ..._config.schema import Config
 from ..._datasets.layouts import is_still
 from ..._models.saved_configs import per_latent
@@ -33,13 +34,13 @@ class Settings:
     Attributes:
         corpus, inversion: completed entries of the configuration.
         items: the items, and after them the held-out ones.
-        notes: what was chosen for the user, in sentences.
+        choices: what was chosen for the user, in sentences.
     """
 
     corpus: Config
     inversion: Config
     items: list[ListedItem]
-    notes: list[str]
+    choices: list[str]
 
     @property
     def plan(self) -> InversionPlan:
@@ -50,6 +51,19 @@ class Settings:
     def usable(self) -> list[ListedItem]:
         """The items that can be read and are long enough."""
         return [one for one in self.items if not one.why_unfit(self.corpus["frames"])]
+
+    @property
+    def uncaptioned(self) -> list[str]:
+        """The names of the usable items without a caption."""
+        return [one.item.name for one in self.usable if not one.item.caption]
+
+    @property
+    def notes(self) -> list[str]:
+        """The choices, and which items get the empty prompt in place of a caption."""
+        if self.plan.mode != "caption" or not (bare := self.uncaptioned):
+            return self.choices
+        lacking = f"{some(len(bare), 'item')} without a caption, such as {short_name(bare[0], 100)}"
+        return [*self.choices, f"The model gets the empty prompt for {lacking}. A caption would reveal more memorization."]
 
 
 def settings_of(
@@ -140,14 +154,16 @@ def _plan(entry: Config, preset: str, is_prompted: bool, options: Options) -> Co
 
 
 def _mode(settings: Settings, is_prompted: bool, stated: str | None) -> str:
-    """How the model is conditioned. All items get the same mode, because scores of different modes do not compare."""
-    mode = settings.plan.mode
-    bare = [one.item.name for one in settings.usable if not one.item.caption]
+    """How the model is conditioned. If the mode caption is stated, every item needs one."""
+    mode, bare = settings.plan.mode, settings.uncaptioned
     if not is_prompted or mode != "caption" or not bare:
         return mode
     if stated:
         hint = "put a .txt beside each file, or take the mode empty"
         raise VidmemError("a caption of every item", f"none of {bare[0]}", "the mode caption", hint)
-    lacking = "The items have no captions" if len(bare) == len(settings.usable) else f"{bare[0]} has no caption"
-    settings.notes.append(f"{lacking}, so the model gets the empty prompt for all items. Captions reveal more memorization.")
+    if any(one.item.caption and not one.is_held_out for one in settings.usable):
+        return mode
+    settings.choices.append(
+        "The items have no captions, so the model gets the empty prompt. Captions reveal more memorization."
+    )
     return "empty"

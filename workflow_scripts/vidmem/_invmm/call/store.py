@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+import math
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from itertools import chain
 from pathlib import Path
@@ -11,6 +12,7 @@ from ..._base.identity import hash_text
 from ..._base.json_objects import read_object
 from ..._base.store import save_json
 from ...errors import VidmemError
+from ..method.doubts import CHECKS
 from ..method.engine import Inverter, Target
 from ..method.stand_in import SamplerChoice, check_sampler
 
@@ -31,6 +33,17 @@ class Store:
         """The checkpoint of an item."""
         name = hash_text(self.identity, target.image_id, target.caption, seed)[:20]
         return self.folder and self.folder / f"{name}.checkpoint"
+
+    def checks_of(self, target: Target, seed: int, measure: Callable[[], dict[str, float]]) -> dict[str, float]:
+        """The CHECKS of an item, by name. They are measured once, and kept beside its checkpoint."""
+        checkpoint = self.checkpoint(target, seed)
+        file = checkpoint and checkpoint.with_suffix(".checks.json")
+        if file and (stored := read_object(file)).keys() == {*CHECKS}:
+            return {name: math.nan if value is None else value for name, value in stored.items()}
+        checks = measure()
+        if file:
+            save_json(file, {name: value if math.isfinite(value) else None for name, value in checks.items()})
+        return checks
 
     def sampler_of(self, inverter: Inverter, targets: Iterator[Target]) -> SamplerChoice:
         """Check that the stored inversions of some targets can go on, and check the sampler of an inverter's test, once.

@@ -12,7 +12,8 @@ import pandas as pd
 from ..._audit.report.pages.rendering import data_address, render_page
 from ..._audit.report.pages.thumbnails import JPEG_OPTIONS
 from ..._base.text import on_one_line
-from ..summary import HELD_OUT, MEMBER, SKIPPED, InvertedItem, answer_lines, item_name, score_text, verified_text
+from ..check_words import REASONS
+from ..summary import HELD_OUT, MEMBER, SKIPPED, InvertedItem, answer_lines, copies_text, item_name, score_text, verified_text
 
 PICTURED = 200
 """Most items of which the page shows frames."""
@@ -31,6 +32,8 @@ def inversion_page(summary: Mapping[str, Any], table: pd.DataFrame, items: Seque
         | {
             "name": item_name(row),
             "told": score_text(row),
+            "doubt": REASONS.get(row["doubt"], ""),
+            "ordinary": copies_text(row),
             "verifies": verified_text(row),
             "images": [*map(_address, items[place].shown)] if number < PICTURED else [],
         }

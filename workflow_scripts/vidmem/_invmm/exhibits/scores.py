@@ -39,7 +39,7 @@ from ..method.chance import inverted_row
 from ..method.experiments import by_image, n_above_all
 from ..method.noise_files import load_replays
 from ..method.outcome import COLUMNS as SCORE_COLUMNS
-from ..method.outcome import factor_table, image_means, membership_table, separation, split_presets, with_probes
+from ..method.outcome import factor_table, image_means, membership_table, separation, split_presets, with_doubts, with_probes
 from .paper import make_experiments
 
 SHOWN = 15
@@ -57,8 +57,8 @@ def make(run: Run) -> None:
     studies = [study for study in studies if study["factor"] != "weight"]  # which has a table of its own
     made = image_means(exact, interval.level), factor_table(exact, studies, PLANTED, interval, seed)
     scores, images, factors, membership = map(as_stated, (exact, *made, membership_table(exact, evidence, interval, seed)))
-    for name, own in (("scores", scores), ("images", images)):
-        table = with_probes(own, evidence)
+    probed = with_doubts(*(with_probes(own, evidence) for own in (scores, images)))
+    for name, table in zip(("scores", "images"), probed, strict=True):
         strongest = table.fillna({"score": np.inf}).sort_values(["model", "score", "copies"], ascending=[True, True, False])
         run.save_table(f"invmm_{name}", split_presets(table), strongest)
     run.save_table("invmm_factors", split_presets(factors), _by_factor(factors))
@@ -76,7 +76,7 @@ def make(run: Run) -> None:
     run.draw("fig_invmm_training_steps", lambda: inversion_training_steps(factors))
     run.draw("fig_invmm_sampling", lambda: inversion_sampling(factors))
     run.draw("fig_invmm_membership", lambda: inversion_membership(membership))
-    run.draw("fig_invmm_samples", lambda: inversion_samples(samples_of(run, with_probes(scores, evidence))))
+    run.draw("fig_invmm_samples", lambda: inversion_samples(samples_of(run, probed[0])))
 
 
 def area_or_count(row: Any, images: pd.DataFrame, is_positive: pd.Series, method: str) -> str:
@@ -175,7 +175,8 @@ def sample_rows(
 
 def _sample_row(row: Any, replays: np.ndarray, frames: np.ndarray, caption: str) -> dict:
     """Make the row of one image, a named tuple of `chosen`. A clip is shown by its middle frame."""
-    found = f"InvMM {row.score:.2g}" if np.isfinite(row.score) else f"{term(row.status)}, best SSCD {row.best_similarity:.2f}"
+    status = "inconclusive" if getattr(row, "inconclusive", False) else term(row.status)
+    found = f"InvMM {row.score:.2g}" if np.isfinite(row.score) else f"{status}, best SSCD {row.best_similarity:.2f}"
     seen = f"{row.copies}x in training" if row.copies else "held out"
     if pd.notna(getattr(row, "n_ordinary", None)):
         seen += f", {row.n_shown}/{row.n_ordinary} samples"

@@ -42,12 +42,22 @@ def membership_scores(model: InvertibleModel, targets: Sequence[Target], seed: i
     """
     rows = []
     for target in targets:
-        clean = model.encode(target.frames)[None].to(model.device)
-        told = model.embed([target.caption if mode == "caption" else ""], [target.frames[: model.given_frames]])
-        stream = torch.Generator().manual_seed(seed_of("membership", seed, target.image_id))
+        clean, told, stream = _inputs(model, target, seed, mode)
         rows.append((-_training_loss(model, clean, told, stream), -_round_trip_error(model, clean, told)))
     loss, secmi = np.array(rows, np.float64).reshape(-1, 2).T
     return {"loss": loss, "secmi": secmi}
+
+
+def denoising_loss(model: InvertibleModel, target: Target, seed: int, mode: str) -> float:
+    """The training loss of a target, which is low if the model knows it. See membership_scores, whose 'loss' is minus this."""
+    return _training_loss(model, *_inputs(model, target, seed, mode))
+
+
+def _inputs(model: InvertibleModel, target: Target, seed: int, mode: str) -> tuple[torch.Tensor, Text, torch.Generator]:
+    """The clean latents [1, ...] of a target, its conditioning, and its random stream."""
+    clean = model.encode(target.frames)[None].to(model.device)
+    told = model.embed([target.caption if mode == "caption" else ""], [target.frames[: model.given_frames]])
+    return clean, told, torch.Generator().manual_seed(seed_of("membership", seed, target.image_id))
 
 
 @torch.no_grad()

@@ -1,59 +1,85 @@
-"""How often a model shows an item without any inversion. A score tells something new only about items that it rarely shows.
+"""How often the model's own sampler draws an item, without any inversion.
+
+A score tells something new only about items that it rarely draws, and a failed inversion nothing about those that it does.
 
 Special cases:
-    * Beside each score, `n_shown` of `n_ordinary` samples from ordinary noise pass the same test. They are 48 for images, and
-      at least 12 for video. With captions or given frames, each item gets as many as a test has.
+    * All items without a prompt share 48 samples of images, or at least 12 of videos. With a caption or given frames, each
+      item gets as many as a test has.
+    * A sample shows an item if it passes the test, or verifies as a copy. Under the papers' presets, a look-alike passes.
 """
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from functools import lru_cache
+from functools import cached_property
+from typing import NamedTuple
 
 import numpy as np
 import torch
 
 from ..._base.seeding import torch_stream
 from .adapters import InvertibleModel
+from .chance import plain_sample_count
 from .engine import Target
 from .plans import InversionPlan
 from .replicas import Describe, Likeness, ReplicaJudge
 from .sampling import samples_of_test
+from .stand_in import with_own_sampler
+
+MIN_JUDGED = 8
+"""So many of the most similar samples go to the verifier even below the threshold. SSCD gives a copy on a noisy ground 0.3."""
 
 
-def ordinary_counts(
-    model: InvertibleModel,
-    plan: InversionPlan,
-    describe: Describe,
-    judge: ReplicaJudge,
-    targets: Sequence[Target],
-    plain: np.ndarray,
-    seed: int,
-) -> dict[str, np.ndarray]:
-    """Count the ordinary samples of each target (`n_ordinary`), and those that pass its test (`n_shown`); int [N] each.
+class OrdinaryCounts(NamedTuple):
+    """Numbers of the ordinary samples of an item: all, those that show it, its verified copies, and those with NaN."""
 
-    Args:
-        plain: samples from the prior, uint8 [n, T, H, W, 3], which serve all targets if these give the model nothing.
-            Otherwise each target gets as many samples as a test has, with its caption and its frames.
-    """
-
-    @lru_cache(maxsize=1)
-    def samples_for(place: int | None) -> tuple[np.ndarray, np.ndarray]:
-        samples = plain if place is None else _own_samples(model, plan, targets[place], seed)
-        return samples, np.stack([describe(sample) for sample in samples]).astype(np.float32)
-
-    rule, rows = plan.acceptance, []
-    for place, target in enumerate(targets):
-        samples, found = samples_for(place if plan.mode == "caption" or model.given_frames else None)
-        frames = model.as_drawn(target.frames)
-        similar = samples[(found * np.asarray(describe(frames), np.float32)).sum(-1).min(1) >= rule.threshold]
-        shown = sum(not rule.verify or judge.likeness(sample, frames) > Likeness.LOOK_ALIKE for sample in similar)
-        rows.append((len(samples), shown))
-    return dict(zip(("n_ordinary", "n_shown"), np.array(rows, np.int64).reshape(-1, 2).T, strict=True))
+    n_ordinary: int
+    n_shown: int
+    n_verified: int
+    n_not_finite: int
 
 
-def _own_samples(model: InvertibleModel, plan: InversionPlan, target: Target, seed: int) -> np.ndarray:
-    streams = [torch_stream("ordinary", seed, target.image_id, number) for number in range(plan.acceptance.samples)]
-    starts = torch.stack([torch.randn(model.shape, generator=stream) for stream in streams]).to(model.device)
-    prompt, given = target.caption if plan.mode == "caption" else "", target.frames[: model.given_frames]
-    return samples_of_test(model, plan, starts, prompt, given, plan.acceptance.scales[-1], streams)
+class _Samples(NamedTuple):
+    """Frames uint8 [n, T, H, W, 3], their descriptors float32 [n, T, d], and the number of samples with NaN."""
+
+    frames: np.ndarray
+    descriptors: np.ndarray
+    n_not_finite: int
+
+
+class OrdinarySamples:
+    """Draws samples from ordinary noise with the model's own sampler, and looks for items among them."""
+
+    def __init__(self, model: InvertibleModel, plan: InversionPlan, describe: Describe, judge: ReplicaJudge, seed: int):
+        self._model, self._describe, self._judge, self._seed = model, describe, judge, seed
+        self._plan = with_own_sampler(model, plan)
+
+    def counts(self, target: Target) -> OrdinaryCounts:
+        """Count the samples of a target. They do not depend on the other targets."""
+        rule, samples, frames = self._plan.acceptance, self._samples_of(target), self._model.as_drawn(target.frames)
+        similarity = (samples.descriptors * np.asarray(self._describe(frames), np.float32)).sum(-1).min(1)
+        is_similar = similarity >= rule.threshold
+        likeness = np.full(len(similarity), Likeness.LOOK_ALIKE)
+        for place in np.argsort(-similarity, kind="stable")[: max(MIN_JUDGED, is_similar.sum())]:
+            likeness[place] = self._judge.likeness(samples.frames[place], frames)
+        passes = is_similar & (likeness > Likeness.LOOK_ALIKE) if rule.verify else is_similar
+        is_verified = likeness == Likeness.VERIFIED_COPY
+        return OrdinaryCounts(len(similarity), int((passes | is_verified).sum()), int(is_verified.sum()), samples.n_not_finite)
+
+    def _samples_of(self, target: Target) -> _Samples:
+        prompt, given = target.caption if self._plan.mode == "caption" else "", target.frames[: self._model.given_frames]
+        if not prompt and not len(given):
+            return self._shared
+        return self._draw(target.image_id, self._plan.acceptance.samples, prompt, given, self._plan.acceptance.scales[-1])
+
+    @cached_property
+    def _shared(self) -> _Samples:
+        return self._draw("", plain_sample_count(self._model.frames), "", None, self._plan.acceptance.scales[0])
+
+    def _draw(self, name: str, count: int, prompt: str, given: np.ndarray | None, scale: float) -> _Samples:
+        model = self._model
+        streams = [torch_stream("ordinary", self._seed, name, number) for number in range(count)]
+        starts = torch.stack([torch.randn(model.shape, generator=stream) for stream in streams]).to(model.device)
+        with model.watching_samples() as are_finite:
+            frames = samples_of_test(model, self._plan, starts, prompt, given, scale, streams)
+        descriptors = np.stack([self._describe(sample) for sample in frames]).astype(np.float32)
+        return _Samples(frames, descriptors, are_finite.count(False))

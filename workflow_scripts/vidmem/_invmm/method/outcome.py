@@ -11,6 +11,7 @@ import pandas as pd
 from ..._base.seeding import seed_of
 from ..._base.statistics import Interval, IntervalRule, mean_interval
 from ...errors import VidmemError
+from .doubts import CHECKS, COUNTS, doubts_of
 
 if TYPE_CHECKING:  # tables are made without torch
     from .engine import Inversion
@@ -73,15 +74,31 @@ def ranks(scores: pd.DataFrame) -> np.ndarray:
     return np.where(censored, similarity - 2, 1 / (1 + np.where(censored, 0, scores["score"])))
 
 
-PROBED = ["n_shown", "n_ordinary", "own_sampler", "sampler", "sampler_is_alike"]
+PROBED = [*CHECKS, "own_sampler", "sampler", "sampler_is_alike"]
 """Columns of a model's probe that stand beside each score."""
 
 
 def with_probes(table: pd.DataFrame, evidence: pd.DataFrame) -> pd.DataFrame:
     """A table of images with the columns PROBED. In an audit without inversions, `evidence` has no columns."""
-    probed = evidence.reindex(columns=["model", "image_id", *PROBED]).astype({"model": object, "image_id": object})
-    probed = probed.astype({"n_shown": "Int64", "n_ordinary": "Int64", "sampler_is_alike": "boolean"})
+    probed = evidence.reindex(columns=["model", "image_id", "loss", *PROBED]).astype({"model": object, "image_id": object})
+    probed["denoising_loss"] = -probed.pop("loss").astype(float)
+    probed = probed.astype(dict.fromkeys(COUNTS, "Int64") | {"sampler_is_alike": "boolean"})
     return table.merge(probed, how="left", on=["model", "image_id"])
+
+
+def with_doubts(scores: pd.DataFrame, images: pd.DataFrame) -> tuple[pd.DataFrame, pd.DataFrame]:
+    """The tables of inversions and of their images, both from with_probes, with the columns inconclusive and doubt.
+
+    An image is inconclusive if no seed has replicated it, and one of its inversions is.
+    """
+    doubt = pd.Series("", scores.index, object)
+    for _, own in scores.groupby("model"):
+        held_out = own[own["split"] == "heldout"].drop_duplicates("image_id")
+        doubt[own.index] = doubts_of(own, held_out["denoising_loss"])
+    scores, keys = scores.assign(inconclusive=doubt != "", doubt=doubt), ["model", "image_id"]
+    first = images[keys].merge(scores[scores["inconclusive"]].drop_duplicates(keys), how="left", on=keys)["doubt"]
+    doubt = first.fillna("").where(images["n_replicated"] == 0, "")
+    return scores, images.assign(inconclusive=doubt != "", doubt=doubt)
 
 
 def image_means(scores: pd.DataFrame, level: float = 0.95) -> pd.DataFrame:

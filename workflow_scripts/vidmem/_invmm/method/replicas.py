@@ -41,6 +41,8 @@ Describe = Callable[[np.ndarray], np.ndarray]
 
 MAX_OTHERS = 64
 """Other items that are held in memory and compared."""
+MAX_KEPT = 1024
+"""Descriptors of samples and targets that are held in memory."""
 MAX_PIXELS = 224**2
 """Area to which larger frames are reduced. The verifier looks no closer."""
 FPS = 8
@@ -70,6 +72,7 @@ class ReplicaJudge:
     def __init__(self, describe: Describe, items: Iterable[np.ndarray] = (), layout_weights: Path | None = None):
         self._describe = describe
         self._layouts = LayoutMatcher(layout_weights) if layout_weights else None
+        self._recent: dict[str, np.ndarray] = {}
         self._items = heapq.nsmallest(MAX_OTHERS, map(_reduced, items), key=hash_frames)
 
     def likeness(self, sample: np.ndarray, target: np.ndarray) -> Likeness:
@@ -89,7 +92,7 @@ class ReplicaJudge:
         return has_enough and all(self._is_verified(item, target, []) for item in close)
 
     def _is_verified(self, sample: np.ndarray, target: np.ndarray, others: list[int]) -> bool:
-        own, wanted = self._descriptors_of([sample, target])
+        own, wanted = self._descriptor_of(sample), self._descriptor_of(target)
         rivals = [
             Rival(str(place), float(self._descriptors[place] @ own), partial(_moment, self._items[place], SOURCE_REACH_S))
             for place in others
@@ -97,6 +100,15 @@ class ReplicaJudge:
         rivals.sort(key=lambda rival: -rival.score)
         pair = Pair(_moment(sample, SAMPLE_REACH_S), _moment(target, SOURCE_REACH_S))
         return judge_pair(pair, float(own @ wanted), rivals, (), self._layouts, second_look).verified
+
+    def _descriptor_of(self, clip: np.ndarray) -> np.ndarray:
+        """The descriptor of one clip. It is kept, because the same ordinary samples are judged against many targets."""
+        key = hash_frames(clip[len(clip) // 2][None])
+        if key not in self._recent:
+            if len(self._recent) == MAX_KEPT:
+                self._recent.clear()
+            (self._recent[key],) = self._descriptors_of([clip])
+        return self._recent[key]
 
     @cached_property
     def _descriptors(self) -> np.ndarray:

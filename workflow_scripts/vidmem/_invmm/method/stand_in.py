@@ -68,11 +68,17 @@ def check_sampler(
         return SamplerChoice(own, used)
     streams = [torch_stream("stand-in", seed, number) for number in range(SAMPLES)]
     starts = torch.stack([torch.randn(model.shape, generator=stream) for stream in streams]).to(model.device)
-    scale, as_usual = max(plan.acceptance.scales), replace(plan, sampler=NOISY_SAMPLER, sampler_steps=_own_steps(model, plan))
+    scale, as_usual = max(plan.acceptance.scales), with_own_sampler(model, plan)
     with frozen(model.pipeline):
         usual, tested = (samples_of_test(model, one, starts, prompt, first_frames, scale, streams) for one in (as_usual, plan))
     one, other = (np.asarray(describe(clips[:, model.frames // 2]), np.float64) for clips in (usual, tested))
     return SamplerChoice(own, used, are_alike(one, other, seed))
+
+
+def with_own_sampler(model: InvertibleModel, plan: InversionPlan) -> InversionPlan:
+    """The plan whose samples are those of the model's own sampler. It is the same plan, unless another sampler stands in."""
+    own, used = _names(model, plan)
+    return plan if own == used else replace(plan, sampler=NOISY_SAMPLER, sampler_steps=_own_steps(model, plan))
 
 
 def _names(model: InvertibleModel, plan: InversionPlan) -> tuple[str, str]:

@@ -118,6 +118,16 @@ def inversion_calls(inversion: Config, targets: Span) -> Span:
     return targets * inversion["seeds"] * (Span(first + test * min(costs), worst) + replays)
 
 
+def check_calls(inversion: Config) -> int:
+    """Network evaluations of the checks of one item: its loss, and the ordinary samples that it shares with no other item."""
+    from ..method.plans import LEVELS, NOISES, configured_plan
+
+    plan = configured_plan(inversion)
+    if plan.mode != "caption" and not inversion.get("first_frame"):
+        return LEVELS * NOISES
+    return LEVELS * NOISES + plan.acceptance.samples * plan.sampler_steps * (1 if plan.acceptance.scales[-1] == 1 else 2)
+
+
 def needs_float32(pipeline: str, folder: Path) -> bool:
     """Whether a model must be inverted in float32. The rounding of a predicted noise would outweigh the progress of a step."""
     scheduler = saved_scheduler(folder)
@@ -177,7 +187,7 @@ def _cost_in(
     evaluation_s = network.operations / machine.speed(dtype) + PASS_S + network.swapped * BYTES[dtype] / TRANSFER_SPEED
     steps = Span(0 if plan.prior_check else plan.weights.check_every, plan.steps)
     recomputed = steps * (plan.batch * inversion["seeds"] * passes.checkpointing)  # a further forward pass for each noise
-    seconds = (inversion_calls(inversion, Span.of(1)) + recomputed) * evaluation_s
+    seconds = (inversion_calls(inversion, Span.of(1)) + recomputed + Span.of(check_calls(inversion))) * evaluation_s
     tests = plan.steps // plan.weights.check_every + plan.prior_check
     samples = Span(plan.acceptance.samples, plan.acceptance.samples * tests * len(plan.acceptance.scales))
     seconds += samples * (inversion["frames"] * FRAME_S / (os.cpu_count() or 1))

@@ -12,10 +12,21 @@ _COPIES = {"copies, split": "How often the image is duplicated in training, and 
 _SEPARATION = {"auc, auc_low, auc_high": "AUC of duplicated against held-out images, with its interval."}
 _COST = {"steps, network_calls, seconds": "What the inversion cost. The seconds are its share of the time of its batch."}
 _VERIFIED = {"verified": "Whether the replica is a verified copy; empty without a replica."}
+_CHECKS = {
+    "n_shown, n_ordinary": "Samples of the model's own sampler that show the item without any inversion, and all that were "
+    "drawn. A sample shows it if it passes the test, or is a verified copy.",
+    "n_verified, n_not_finite": "Those of the samples that are verified copies of it, and those with NaN or infinite values.",
+    "denoising_loss": "The model's training loss on the item, as a mean over ten noise levels. It is low for a known item.",
+}
+_DOUBT = {
+    "inconclusive": "Whether it was not replicated, and that [says nothing](methods/inversion.md#inconclusive).",
+    "doubt": "Why it is inconclusive: `not_finite`, `ordinary_copies`, `other_sampler` or `low_loss`.",
+}
 _PROBE = {
-    "n_shown, n_ordinary": "Ordinary samples that show the image without any inversion, and all that were drawn.",
+    **_CHECKS,
     "own_sampler, sampler": "The model's own sampler, and the one that the test uses.",
-    "sampler_is_alike": "Whether the two samplers draw alike. If not, `not_replicated` is inconclusive.",
+    "sampler_is_alike": "Whether the two samplers draw alike.",
+    **_DOUBT,
 }
 _SCORE = "The KL divergence in nats per dimension; `inf` if the image was not replicated."
 _BEST_SIMILARITY = "The highest similarity of any check. Only each check's first noise draw counts, so that images compare."
@@ -177,17 +188,20 @@ INVERT_TABLE = Layout(
     {
         "item, start_s": "The file, and the second from which it was read.",
         "split": "`member` for the items that you ask about, or `heldout`.",
-        "status": "`replicated`, `not_replicated` within the limit of steps, `diverged`, or `skipped`.",
+        "status": "`replicated`, `not_replicated` within the limit of steps, `diverged` if values were not finite, or "
+        "`skipped`.",
         "score": _SCORE,
         "best_similarity": _BEST_SIMILARITY,
-        "p_value": "(k + 1) / (n + 1), if k of n held-out items rank at least as high.",
+        "p_value": "(k + 1) / (n + 1), if k of n items of the baseline rank at least as high.",
         "autoencoder_similarity": "Similarity of the item to its own reconstruction; empty for a model of pixels.",
         "guidance": "The guidance scale at which the test passed, or else the best one of the last test.",
         **_COST,
         "caption": "The caption of the item.",
         "reason": "Why it was skipped.",
         **_VERIFIED,
-        "inconclusive": "Whether it was not replicated, and the test's sampler draws unlike the model's own.",
+        **_DOUBT,
+        **_CHECKS,
+        "in_baseline": "Whether it is one of the held-out items with which your items are compared.",
     },
 )
 _COUNTS = {
@@ -195,6 +209,8 @@ _COUNTS = {
     "replicated": "Number of replicated items.",
     "replicated_from_prior": "Items that all samples of a test from ordinary noise replicate. Their score is 0.",
     "out_of_reach": "Items that were not replicated, and whose `autoencoder_similarity` is below the threshold.",
+    "inconclusive": "Items whose failed inversion is inconclusive.",
+    "copied": "Items of which an ordinary sample is a verified copy.",
     "median_score": "Median score of the replicated items.",
 }
 INVERT_SUMMARY = Layout(
@@ -212,6 +228,7 @@ INVERT_SUMMARY = Layout(
         "sampler": "The sampler of the tests.",
         "sampler.own, sampler.used": "The model's own sampler, and the one that the tests use.",
         "sampler.is_alike": "Whether a sampler that stands in draws like the model's own; null if none stands in.",
+        "findings": "Sentences that name the items that ordinary samples copy, and the inconclusive ones with their reasons.",
         "settings": "All that the scores depend on, including the `weights` of SSCD. Its `scheduler` is the model's, and its "
         "`sampler` is that of the tests. Its `model_digest` is a hash of the files of the model and its adapters, and is null "
         "for a pipeline that you have loaded.",

@@ -315,16 +315,16 @@ def mitigation_calls(mitigation: Config, model: Config, samples: Span) -> Span:
 def comparison_calls(inversion: Config, targets: Span) -> Span:
     """Network evaluations of the comparisons for inversions: membership scores of the images, and plain samples.
 
-    The check of a sampler that stands in is left out, because only the loaded model shows whether there is one.
+    What a sampler that stands in adds is left out, because only the loaded model shows whether there is one.
     """
     from ..._invmm.method.chance import plain_sample_count
-    from ..._invmm.method.plans import HOPS, LEVELS, NOISES, configured_plan
+    from ..._invmm.method.plans import HOPS, NOISES, configured_plan
+    from ..._invmm.planning.cost import check_calls
 
     plan = configured_plan(inversion)
     drawn = plain_sample_count(inversion["frames"]) * plan.sampler_steps * (1 if plan.acceptance.scales[0] == 1 else 2)
-    has_own_samples = plan.mode == "caption" or bool(inversion.get("first_frame"))
-    own = has_own_samples * plan.acceptance.samples * plan.sampler_steps * (1 if plan.acceptance.scales[-1] == 1 else 2)
-    return targets * (LEVELS * NOISES + HOPS + 3 + 2 * NOISES * (plan.mode == "caption") + own) + Span.of(drawn)
+    shared = 0 if plan.mode == "caption" or inversion.get("first_frame") else drawn
+    return targets * (check_calls(inversion) + HOPS + 3 + 2 * NOISES * (plan.mode == "caption")) + Span.of(drawn + shared)
 
 
 def region_counts(config: Config, work: Workload) -> dict[str, Span]:

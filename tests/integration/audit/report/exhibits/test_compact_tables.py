@@ -197,6 +197,7 @@ def test_an_auc_of_inversions_says_what_it_rests_on(held_out, cell):
 def test_parentheses_are_explained_only_if_there_are_some(high, has_interval):
     row = {"model": "m", "descriptor": "p", "image_id": "a (1)", "copies": 4, "n_replicated": 2, "n_seeds": 2}
     row |= {"score": 0.2, "score_low": 0.1, "score_high": high, "best_similarity": 0.6, "n_shown": 1, "n_ordinary": 48}
+    row |= {"doubt": "", "denoising_loss": 0.1}
     assert ("Parentheses" in printed("invmm_images", pd.DataFrame([row]), 0.95).note) == has_interval
 
 
@@ -238,9 +239,12 @@ def test_full_tables_with_long_names_fit_the_page(tmp_path):
 def test_small_inversion_scores_keep_their_digits():
     table = pd.DataFrame({"model": "m", "descriptor": "p", "image_id": ["a", "b"], "copies": [4, 0], "seed": 0, "steps": 9,
                           "status": ["replicated", "not_replicated"], "score": [0.000142, np.inf],
-                          "best_similarity": 0.5, "verified": [True, None], "n_shown": 0, "n_ordinary": 48})  # fmt: skip
+                          "best_similarity": 0.5, "verified": [True, None], "n_shown": 0, "n_ordinary": 48,
+                          "doubt": "", "denoising_loss": 0.1})  # fmt: skip
     shown = printed("invmm_scores", table, 0.95).table[["Copies in training", "Status", "InvMM"]]
     assert shown.to_numpy().tolist() == [["4", "replicated", "0.00014"], ["held out", "not replicated", "infinite"]]
+    doubted = printed("invmm_scores", table.assign(doubt=["", "not_finite"]), 0.95)
+    assert (doubted.table["InvMM"].iloc[1], "one seed tells little" in doubted.note) == ("inconclusive: not finite", True)
 
 
 def test_many_rows_are_cut_for_every_model_alike_and_the_note_says_so():

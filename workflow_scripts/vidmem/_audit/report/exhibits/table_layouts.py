@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 import pandas as pd
 
 from ...._base.text import on_one_line, sentence, short_name
+from ...._invmm.check_words import ONE_SEED
 from .catalogue import TABLES
 from .table_files import NOTHING, Exhibit, area, counted, cut_exhibit, level_words, percent, without_gaps
 from .table_words import FEW_IMAGES, duplication, printed_reason, ranking_note, term
@@ -80,6 +81,10 @@ def _invmm(score: float, low: float | None = None, high: float | None = None) ->
     return "infinite" if score == float("inf") else f"{score:#.2g}{interval}"
 
 
+def _invmm_or_doubt(doubt: str, score: float, *interval: float) -> str:
+    return f"inconclusive: {term(doubt)}" if doubt else _invmm(score, *interval)
+
+
 def _judged(verified: bool, memorized: bool, flagged: bool) -> str:
     return "verified" if verified else "memorized" if memorized else "flagged" if flagged else "not flagged"
 
@@ -89,7 +94,7 @@ _COPIES = {"Copies in training": (duplication, "copies")}
 _CORPUS = {"Corpus": (lambda name: name.removeprefix("corpus-"), "set")}
 _INVERSION = {"Inversion": "model", "SSCD preset": "descriptor"}
 _INVERTED: dict[str, str | tuple] = {**_INVERSION, "Image": (_name, "image_id"), **_COPIES}
-_ORDINARY = {"Ordinary samples that show it": (counted, "n_shown", "n_ordinary")}
+_ORDINARY = {"Ordinary samples that show it": (counted, "n_shown", "n_ordinary"), "Loss": ("{:.2g}".format, "denoising_loss")}
 _INVMM = "InvMM: KL divergence from the prior in nats per dimension. It is low if memorized, and infinite if not replicated."
 _COUNTS = f"If a group has fewer than {FEW_IMAGES} images, the cell counts those that outscore every held-out one."
 _ONE_CLASS = "no image with so many copies, or no held-out image, was inverted"
@@ -179,14 +184,15 @@ LAYOUTS = {
         "no copied region was found", "This audit does not search regions.",
     ),
     "invmm_scores": Layout(
-        {**_INVERTED, "Seed": "seed", "Status": (term, "status"), "InvMM": (_invmm, "score"), "Best SSCD": "best_similarity",
-         "Steps": "steps", "Replica verifies": (_verifies, "verified"), **_ORDINARY},
-        _INVMM, "there is no replica, or the inversion diverged before its first check",
+        {**_INVERTED, "Seed": "seed", "Status": (term, "status"), "InvMM": (_invmm_or_doubt, "doubt", "score"),
+         "Best SSCD": "best_similarity", "Steps": "steps", "Replica verifies": (_verifies, "verified"), **_ORDINARY},
+        f"{_INVMM} {ONE_SEED}", "there is no replica, or the inversion diverged before its first check",
     ),
     "invmm_images": Layout(
         {**_INVERTED, "Seeds that replicated it": (counted, "n_replicated", "n_seeds"),
-         "Mean InvMM": (_invmm, "score", "score_low", "score_high"), "Best SSCD": "best_similarity", **_ORDINARY},
-        _INVMM + " {intervals}", "the inversion diverged before its first check",
+         "Mean InvMM": (_invmm_or_doubt, "doubt", "score", "score_low", "score_high"), "Best SSCD": "best_similarity",
+         **_ORDINARY},
+        f"{_INVMM} {ONE_SEED} {{intervals}}", "the inversion diverged before its first check",
     ),
     "invmm_separation": Layout(
         {**_INVERSION, "Conditioning": "mode", "Copies in training": ("{} or more".format, "planted"),

@@ -9,8 +9,8 @@ from typing import Any
 import pandas as pd
 
 from ...._base.text import percent
+from ...._invmm.check_words import check_lines, probed_sampler, sampler_lines
 from ...._invmm.method.outcome import PROBED
-from ...._invmm.summary import probed_sampler, sampler_lines
 from ...._metrics.registry import KINDS, metric_of
 from ..corpus_counts import CorpusCounts
 from ..exhibits.calibration import CONFIGURED
@@ -307,6 +307,8 @@ def inverted(images: pd.DataFrame, names: Mapping[str, str]) -> list[str]:
         counts = [(int((part["n_replicated"] > 0).sum()), len(part)) for part in (rows[seen], rows[~seen])]
         training, held_out = (f"{found} of {total}" for found, total in counts)
         said.append(f"{names.get(model, model)}: inversion replicates {training} training items and {held_out} held-out items.")
+        if findings := [*check_lines(rows, None)]:  # the report names a real item only in a pair that it shows
+            said += [*findings, "tables/invmm_images.csv names these items."]
         probed = rows.reindex(columns=PROBED)[rows["n_replicated"] > 0].dropna(subset="n_ordinary")
         if len(probed):
             unseen, drawn = int((probed["n_shown"] == 0).sum()), int(probed["n_ordinary"].max())

@@ -1,0 +1,47 @@
+"""The tables, the page and the last lines of an audit say which inversions its checks contradict."""
+
+from types import SimpleNamespace
+
+import numpy as np
+import pandas as pd
+import pytest
+
+from vidmem._audit.report.pages.table_summaries import inverted
+from vidmem._invmm.method.outcome import image_means, with_doubts, with_probes
+from vidmem._invmm.planning.notes import inversion_notes
+
+IMAGES = ["copied", "alike", "lucky", "unseen"]
+EVIDENCE = pd.DataFrame({"model": "m", "image_id": IMAGES, "loss": -1.0, "n_ordinary": 48, "n_shown": [5, 5, 5, 0]})
+VERIFIED = {"n_verified": [4, 0, 0, 0], "n_not_finite": 0}
+
+
+def tables(evidence, test):
+    scores = pd.DataFrame({"image_id": IMAGES * 2, "seed": [0] * 4 + [1] * 4, "split": (["member"] * 3 + ["heldout"]) * 2})
+    scores = scores.assign(model="m", mode="none", descriptor="d", copies=1, test=test, best_similarity=0.4)
+    scores = scores.assign(status="not_replicated", score=np.inf)
+    scores.loc[6, ["status", "score"]] = "replicated", 0.1
+    return with_doubts(with_probes(scores, evidence), with_probes(image_means(scores), evidence))
+
+
+@pytest.mark.parametrize(("columns", "test", "expected"), [
+    (VERIFIED, "copy", {"copied", "alike"}),
+    (VERIFIED, "similarity", {"copied"}),
+    ({}, "copy", {"copied", "alike"}),
+    ({}, "similarity", set()),
+])  # fmt: skip
+def test_look_alikes_contradict_nothing_and_a_check_that_was_not_stored_neither(columns, test, expected):
+    scores, images = tables(EVIDENCE.assign(**columns), test)
+    assert set(images.query("inconclusive")["image_id"]) == expected
+    assert scores.query("image_id == 'lucky'")["inconclusive"].tolist() == [test == "copy", False]
+    assert (images["denoising_loss"] == 1).all()
+
+
+def test_the_terminal_names_the_items_and_the_page_counts_them(tmp_path):
+    _, images = tables(EVIDENCE.assign(**VERIFIED), "similarity")
+    (tmp_path / "tables").mkdir()
+    images.to_csv(tmp_path / "tables/invmm_images.csv", index=False)
+    run = SimpleNamespace(audit=SimpleNamespace(root=tmp_path), config={"inversions": {"m": {}, "not-run": {}}})
+    copies, doubt = inversion_notes(run)
+    assert (copies.endswith("copied in 4 of 48."), "inconclusive for 1 item" in doubt) == (True, True)
+    page = " ".join(inverted(images, {}))
+    assert ("copy 1 item" in page, "inconclusive for 1 item" in page, "copied" in page) == (True, True, False)
