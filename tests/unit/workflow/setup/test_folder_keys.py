@@ -62,6 +62,23 @@ def test_a_linked_file_is_on_one_side_and_equal_bytes_are_a_copy(tmp_path, schem
     assert list_made("m", config["models"]["m"])[0].item.caption == "a cat"
 
 
+@pytest.mark.parametrize("held", ["h", "t/val"])
+def test_a_held_out_file_that_the_training_folder_links_to_is_training_data(tmp_path, schema, held):
+    fill(tmp_path, {"t/a.png": view(0), f"{held}/b.png": view(1), f"{held}/c.png": view(2), "m/d.png": view(1)})
+    (tmp_path / "t/link.png").symlink_to(tmp_path / held / "b.png")
+    found, notices = sides(configured(schema, "t", "m", held))
+    assert found == [["a.png", "link.png"], ["c.png"], ["d.png"]]
+    assert "Left out of the held-out data" in notices[-1]
+
+
+def test_a_linked_folder_is_held_out_only_under_the_path_that_was_given(tmp_path, schema):
+    fill(tmp_path, {"t/a.png": view(0), "h/more/b.png": view(1), "h/c.png": view(2), "m/d.png": view(1)})
+    (tmp_path / "t/more").symlink_to(tmp_path / "h/more")
+    assert sides(configured(schema, "t", "m", "h"))[0][:2] == [["a.png", "more/b.png"], ["c.png"]]
+    assert sides(configured(schema, "t", "m", "t/more"))[0][:2] == [["a.png"], ["b.png"]]
+    refused(lambda: settle(configured(schema, "t", "m", "h/more")), "held-out data with files of their own")
+
+
 def test_lists_have_sides_too(tmp_path, schema):
     fill(tmp_path, {"p/a.png": view(0), "p/out/b.png": view(1), "p/out/made.csv": "path\nb.png\n"})
     assert sides(configured(schema, "p", "p/out/made.csv"))[0] == [["a.png"], ["b.png"]]

@@ -7,6 +7,8 @@ Special cases:
     * Training data, held-out data and samples are the three sides of an audit. A file belongs only to the innermost of their
       folders that contains it, after links are resolved. The run adds it to `exclude` of the other side, and says so. If a
       side has no file left, the run stops.
+    * A file that the training folder reaches through a link of its own is training data, even if it lies in the held-out
+      folder. Trainers follow links, so the model has seen it.
     * An identical file at another path is compared as usual, and is reported as a copy.
     * `vidmem duplicates` and `vidmem split` leave out only a set that lies inside the other. A file that both sets reach
       through a link is a leak.
@@ -133,10 +135,16 @@ class _Side:
         if 2 not in (self.rank, other.rank) and not theirs.isdisjoint(self.files.values()):
             theirs -= {file for file, lists in self.cut.items() if file in other.cut and lists.isdisjoint(other.cut[file])}
         shared = {name for name, file in self.files.items() if file in theirs}
-        if self.seeks_leaks and shared:
-            their_entries = {entry for name in other.files for entry in other.entries_of(name)}
-            return {name for name in shared if not their_entries.isdisjoint(self.entries_of(name))}
-        return shared
+        return shared - self.reached_by_links(shared, other) if self.seeks_leaks else shared
+
+    def reached_by_links(self, shared: set[str], other: _Side) -> set[str]:
+        """Those of the shared files that the other side lists at other paths, so that only links join the two."""
+        their_entries = {entry for name in other.files for entry in other.entries_of(name)} if shared else set()
+        return {name for name in shared if their_entries.isdisjoint(self.entries_of(name))}
+
+    def links_to_held_out(self, other: _Side) -> set[str]:
+        """For training data, the names under which links join it with files of the other side, if that is held-out data."""
+        return self.reached_by_links(self.shared_with(other), other) if (self.rank, other.rank) == (0, 1) else set()
 
     def entries_of(self, name: str) -> set[Path]:
         """The paths at which this side lists one of its `files`. No link inside its folder is followed."""
@@ -166,7 +174,9 @@ class _Side:
         """Names of the files that the other side keeps. No line of a list is lost: somebody wrote it."""
         shared = set() if self.is_list else self.shared_with(other) - self.divided_with(other)[0]
         if not other.is_list:
-            return {name for name in shared if other.claim(self.files[name]) > self.claim(self.files[name])}
+            lost = {name for name in shared if other.claim(self.files[name]) > self.claim(self.files[name])}
+            trained_on = {other.files[name] for name in other.links_to_held_out(self)}
+            return (lost - self.links_to_held_out(other)) | {name for name in shared if self.files[name] in trained_on}
         if other.rank != 2 or not shared:
             return shared
         # A list of samples takes the folders that hold nothing else. A single training file in it is a known copy.
