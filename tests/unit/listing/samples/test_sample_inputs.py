@@ -8,9 +8,9 @@ import pytest
 from PIL import Image
 
 from long_videos import write
+from vidmem._listing.folders.job_images import images_named_as_videos
 from vidmem._listing.samples.inputs import may_have_inputs
 from vidmem._listing.samples.listing import digest_made, list_made
-from vidmem._listing.trainers.saved_inputs import images_of_jobs
 from vidmem._workflow.setup.inventory import inventory
 from vidmem.errors import VidmemError
 
@@ -156,13 +156,29 @@ def test_a_given_image_that_no_sample_starts_from_may_be_one_to_end_on(folder):
     assert ends_of(folder, first_frames=str(folder / "first")) == {"a.mp4": ["cat.jpg", "end.png"], "b.mp4": []}
 
 
-def test_an_image_whose_name_videos_continue_is_their_input(tmp_path):
-    for name, seed in {"job_7.png": 0, "job_7_19.mp4": 1, "job_8.png": 2, "job_80.mp4": 3}.items():
+def test_an_image_whose_name_videos_continue_is_the_input_of_those_that_start_with_it(tmp_path):
+    for name, seed in {"job_7.png": 0, "job_7_19.mp4": 0, "job_8.png": 2, "job_80.mp4": 3}.items():
         save(tmp_path / name, scene(seed))
     assert may_have_inputs(model_of(tmp_path))
-    assert not images_of_jobs(["step_100.png", "step_100_0.mp4"])
+    assert not images_named_as_videos(["step_100.png", "step_100_0.mp4"])
     assert inputs_of(tmp_path) == {"job_7_19.mp4": "job_7.png", "job_8.png": "", "job_80.mp4": ""}
     assert set(inputs_of(tmp_path, include=["job_7.png"]).values()) == {""}
+
+
+@pytest.mark.parametrize("table", ["", "file_name,image\ncat_1.mp4,cat.png\n"])
+def test_an_image_that_its_video_does_not_start_with_is_a_sample(tmp_path, table):
+    save(tmp_path / "cat.png", scene(0))
+    save(tmp_path / "cat_1.mp4", scene(1))
+    if table:
+        (tmp_path / "metadata.csv").write_text(table)
+    assert inputs_of(tmp_path) == {"cat.png": "", "cat_1.mp4": ""}
+
+
+def test_the_names_of_framepack_need_no_pixels(tmp_path):
+    job = "260101_101502_317_4821"
+    save(tmp_path / f"{job}.png", scene(0))
+    save(tmp_path / f"{job}_9.mp4", scene(1))
+    assert inputs_of(tmp_path) == {f"{job}_9.mp4": f"{job}.png"}
 
 
 def test_a_last_frame_that_is_missing_is_told_in_its_row(folder):

@@ -37,7 +37,8 @@ from ..roles.sides import Entry, sides_of
 from ..roles.vocabulary import Says, hub_split
 from ..trainers.name_parts import NameParts
 from ..trainers.sample_names import read_paths
-from ..trainers.saved_inputs import FREELY_NAMED, images_of_jobs, is_training_batch, saved_first_frames, saved_inputs
+from ..trainers.saved_inputs import FREELY_NAMED, is_training_batch, saved_first_frames, saved_inputs
+from .job_images import images_of_jobs
 from .masks import masks_among
 from .previews import previews_among
 from .tree import Tree, is_hidden, matcher
@@ -79,7 +80,7 @@ class Roles:
         self._leave_out(map(self._tree.name, leftovers), LEFTOVER)
         self._leave_out(filter(is_hidden, self._files), HIDDEN)
         if self._source.get("of_samples"):
-            self._by_layouts_of_trainers()
+            self._by_layouts_of_trainers(guesses)
         self._by_names(arrays, columns)
         for image, video, role in previews_among(self._tree, self.read_files().values(), guesses):
             self._assigned[self._tree.name(image)] = role
@@ -91,11 +92,12 @@ class Roles:
             if not self._tree.included(name):
                 self._assigned.setdefault(name, Assigned(problem, marks))
 
-    def _by_layouts_of_trainers(self) -> None:
+    def _by_layouts_of_trainers(self, guesses: Guesses) -> None:
         self._leave_out(filter(is_training_batch, self._files), SAVED_INPUT, NAMED_FILES)
         self.of_trainer = read_paths([*self.read_files(), *self._logged])
         self._leave_out(saved_first_frames(self.of_trainer).values(), GIVEN, NAMED_FILES)
-        self._leave_out(images_of_jobs(self.read_files()).values(), GIVEN, INPUT_IMAGES)
+        of_jobs = images_of_jobs(self.read_files(), lambda name: self._tree.place(self._files[name]), guesses)
+        self._leave_out(of_jobs.values(), GIVEN, INPUT_IMAGES)
         self._leave_out((name for name, parts in self.of_trainer.items() if parts.is_input), SAVED_INPUT, "named_inputs")
         self._leave_out(saved_inputs(self.of_trainer), SAVED_INPUT)
 

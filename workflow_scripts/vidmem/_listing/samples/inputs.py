@@ -10,7 +10,7 @@ Special cases:
       `conditioning_image`, with or without `_path` or `_file_name`. The column `last_frame` may have one such as `last_image`
       or `end_image`.
     * The columns `image`, `img`, `source_image`, `reference_image` and `ref_image` may mean something else. They count only
-      where they name one readable file.
+      where they name one readable file. If `image` or `img` names an image beside its video, the video must start with it.
     * An input that is not at its path is looked up by name in the folder of first frames.
     * If a row's sample is not at its path, the row applies to a sample of the same name. It does not if their folders differ,
       as `step500/` and `step250/` do.
@@ -36,9 +36,10 @@ from ..._datasets.items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, Place
 from ..._datasets.sample_provenance import INPUT, LAST_INPUT
 from ...errors import VidmemError
 from ..folders.caption_lists import ENDINGS, FILES, key_of
+from ..folders.job_images import images_named_as_videos, images_of_jobs, starts_with
 from ..folders.named_files import walk_source
 from ..folders.tree import is_hidden, matcher
-from ..trainers.saved_inputs import images_of_jobs, saved_first_frames
+from ..trainers.saved_inputs import saved_first_frames
 from .first_frames import OPTION, FirstFrames
 
 SAMPLE_COLUMN = f"file_name|video_file_name|video|video_path|video_file|path|filename|file|output|output_path|{FILES}"
@@ -76,6 +77,7 @@ class _Row(NamedTuple):
     given: str
     is_explicit: bool  # whether its column can only mean an input
     key: str  # INPUT or LAST_INPUT
+    may_name_output: bool  # whether its column only says 'image'
 
     @property
     def where(self) -> str:
@@ -98,7 +100,7 @@ def may_have_inputs(model: Mapping[str, Any]) -> bool:
         if "first_frames" in model or os.path.isfile(model["path"]):
             return True
         files = _visible_files(model)
-        return any(_metadata_rows(files)) or bool(_saved_inputs(files))
+        return any(_metadata_rows(files)) or bool(images_named_as_videos(files) or saved_first_frames(files))
     except VidmemError:  # the checks before the first job say what is wrong
         return True
 
@@ -114,9 +116,13 @@ class Inputs:
         self._model = model
         self._first_frames = FirstFrames(model) if "first_frames" in model else None
         visible = _visible_files(model)
-        is_included = matcher(pattern for pattern in model.get("include", ()) if pattern != "*")
-        self._saved = {sample: visible[image] for sample, image in _saved_inputs(visible).items() if not is_included(image)}
         rows = list(_metadata_rows(visible))
+        is_included = matcher(pattern for pattern in model.get("include", ()) if pattern != "*")
+        with Guesses("saved inputs", model["path"]) as guesses:
+            saved = images_of_jobs(visible, lambda name: Place(str(visible[name])), guesses) | saved_first_frames(visible)
+            own_files = {_key(path) for path in visible.values()} if rows else set()
+            rows = [row for row in rows if not _names_two_samples(row, own_files, guesses)]
+        self._saved = {sample: visible[image] for sample, image in saved.items() if not is_included(image)}
         self._rows = defaultdict[str, list[_Row]](list)
         for row in rows:
             path = row.file.parent / row.sample
@@ -195,8 +201,14 @@ def last_inputs_of_list(file: Path, root: Path) -> dict[int, str]:
     return {row.line: str(root / row.given) for row in _rows_of(file) if row.key == LAST_INPUT}
 
 
-def _saved_inputs(files: Collection[str]) -> dict[str, str]:
-    return images_of_jobs(files) | saved_first_frames(files)
+def _names_two_samples(row: _Row, own_files: Collection[str], guesses: Guesses) -> bool:
+    """Whether a row lists a video and an image of one prompt. `own_files` has the keys of the files among the samples."""
+    video, image = row.file.parent / row.sample, row.file.parent / row.given
+    are_video_and_image = video.suffix.lower() in VIDEO_SUFFIXES and image.suffix.lower() in IMAGE_SUFFIXES
+    are_side_by_side = video.parent == image.parent and all(_key(path) in own_files for path in (video, image))
+    if not (row.may_name_output and are_video_and_image and are_side_by_side):
+        return False
+    return not starts_with(Place(str(video)), Place(str(image)), guesses)
 
 
 def _key(path: Path) -> str:
@@ -265,10 +277,11 @@ def _rows_of(file: Path) -> Iterator[_Row]:
         for column in columns:
             key = LAST_INPUT if column in last else INPUT
             given = _path_in(row.get(column))
-            repeats_sample = column.lower().startswith(("image", "img")) and Path(given).name == Path(sample).name
+            may_name_output = column.lower().startswith(("image", "img"))
+            repeats_sample = may_name_output and Path(given).name == Path(sample).name
             if sample and given and not repeats_sample and key in keys:
                 keys.remove(key)
-                yield _Row(file, line, sample, given, column in explicit, key)
+                yield _Row(file, line, sample, given, column in explicit, key, may_name_output)
 
 
 def _path_in(cell: object) -> str:

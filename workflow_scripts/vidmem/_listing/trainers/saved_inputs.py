@@ -18,18 +18,16 @@ import re
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 
-from ..._datasets.items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES
+from ..._datasets.items.item import IMAGE_SUFFIXES
 from .conventions import FINETRAINERS, TENSORBOARD, WANDB, read_by_convention
-from .name_parts import NameParts, only_says_samples, without_suffix
+from .name_parts import NameParts, without_suffix
 from .other_trainers import OTHER_TRAINER
-from .step_numbers import worded_numbers
 from .user_pattern import USER_PATTERN
 
 FREELY_NAMED = (WANDB, TENSORBOARD, OTHER_TRAINER, USER_PATTERN)
 """Trainers under whose names any script may save any image."""
 _VALIDATION_OF_COGVIDEOX = re.compile(r"(^|/)validation-\d+-\d+-[^/]*-[0-9a-f]{5}\.png$|(^|/)validation_res/[^/]*\.png$")
 """The trainer of CogVideoX saves the input image under the name of its video."""
-_LAST_NUMBER = re.compile(r"[-_ ]\d{1,20}$")
 
 
 def is_training_batch(path: str) -> bool:
@@ -74,27 +72,6 @@ def saved_first_frames(paths: Iterable[str]) -> dict[str, str]:
         elif path not in inputs and not _is_image(path) and stem(path) in latest:
             frames[path] = latest.pop(stem(path))
     return frames
-
-
-def images_of_jobs(paths: Iterable[str]) -> dict[str, str]:
-    """Path of a video -> that of the image beside it whose name it continues with numbers. Such an image is its input.
-
-    >>> images_of_jobs(["out/job7.png", "out/job7_19.mp4", "out/job70.mp4", "sample.png", "sample_1.mp4"])
-    {'out/job7_19.mp4': 'out/job7.png'}
-    """
-    paths = list(paths)
-    videos = [path for path in paths if posixpath.splitext(path)[1].lower() in VIDEO_SUFFIXES]
-    images = {without_suffix(path): path for path in paths if _is_image(path)} if videos else {}
-    found = {}
-    for video in videos:
-        stem = without_suffix(video)
-        has_preview = stem in images
-        while not has_preview and (numbered := _LAST_NUMBER.search(stem)):
-            stem = stem[: numbered.start()]
-            if stem in images and not only_says_samples(name := posixpath.basename(stem)) and not worded_numbers(name):
-                found[video] = images[stem]
-                break
-    return found
 
 
 def _is_image(path: str) -> bool:
