@@ -274,6 +274,9 @@ $defs:
         - {$ref: '#/$defs/ScoreBaseline'}
         - {type: 'null'}
         description: The baseline of `share`, which a model must exceed; null without real items.
+      against_training:
+        enum: [true]
+        description: Present if the answer's baseline consists of training items, although `held_out` has held-out ones.
       difference:
         anyOf:
         - {$ref: '#/$defs/Difference'}

@@ -121,6 +121,9 @@ class KindVerdict(ScoreRate):
     """Samples of a prompt of which any counts; 1 if all must be memorized."""
     held_out: ScoreBaseline | None
     """The baseline of `share`, which a model must exceed; null without real items."""
+    against_training: NotRequired[Literal[True]]
+    """Present if [the answer's baseline](methods/answer.md#which-real-items-count) consists of training items, although
+    `held_out` has held-out ones."""
     difference: Difference | None
     """Excess of the rate over its baseline; null without a baseline."""
     calibrated: NotRequired[CalibratedAnswer]

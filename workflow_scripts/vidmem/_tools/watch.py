@@ -30,7 +30,8 @@ from .._audit.calibrate.margins import RealMargins, real_pairs
 from .._audit.calibrate.rival_sources import rival_scores
 from .._audit.calibrate.threshold_choice import choose_thresholds
 from .._audit.calibrate.thresholds import choose_in_force
-from .._audit.decide.memorized import close_pairs, with_margins, with_sources
+from .._audit.decide.memorized import close_pairs, with_sources
+from .._audit.decide.table import with_margins
 from .._audit.extract.indexing import Describer
 from .._audit.pipeline.calibrate import search_negatives
 from .._audit.pipeline.decide import decide_on

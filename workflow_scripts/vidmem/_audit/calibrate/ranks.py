@@ -17,6 +17,9 @@ from typing import NamedTuple
 import numpy as np
 import scipy
 
+MIN_HELD_OUT_SOURCES = 20
+"""Held-out sources from which a sample that outscores them all is significant at 5 %. Fewer cannot clear a model."""
+
 
 class RankTest(NamedTuple):
     """How many samples of a model without memorization pass a threshold that `n_above` of `n` real sources pass.

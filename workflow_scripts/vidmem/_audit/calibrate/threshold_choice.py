@@ -2,6 +2,7 @@
 
 Special cases:
     * With enough files but too few sources to calibrate, an audit uses `calibration.otherwise` or 0.5, and the report says so.
+    * Held-out items raise a threshold only if they have 20 sources, and significantly many of these reach the lower one.
     * `vidmem content` makes no controls for whole videos. So it rejects a calibrated threshold only above 0.95.
     * After a first pass, the threshold of COFS rises above 0.5 only if significantly more than 1 % of the negatives reach 0.5.
       That takes 6 of 132. Without this test it would follow the second highest score, which varies widely.
@@ -25,6 +26,7 @@ import scipy
 from ..._base.statistics import negatives_needed, threshold_at
 from ..._metrics.registry import metric_names, metric_of
 from .calibration import FLOOR, NEGATIVES
+from .ranks import MIN_HELD_OUT_SOURCES
 from .thresholds import PAPER_THRESHOLD
 
 _CEILING = 0.95
@@ -47,26 +49,60 @@ def choose_thresholds(scores: pd.DataFrame, rate: float) -> dict[str, dict]:
         Metric -> threshold (None if there are too few negatives for the rate), rate, n_negative (their sources), needs
         (sources that the rate needs), and `unused` (why) for a threshold that would miss copies.
     """
-    chosen: dict[str, dict] = {}
-    for metric in metric_names():
-        negatives = negatives_by_source(scores, metric)
-        values = negatives["value"].to_numpy(float)
-        n_sources = negatives["own_source"].nunique()
-        enough = n_sources >= negatives_needed(rate)
-        threshold = threshold_by_source(negatives, rate) if enough else None
-        if threshold is not None and "crowded" in scores and len(others := negatives[~negatives["crowded"]]):
-            threshold = min(threshold, max(PAPER_THRESHOLD, threshold_by_source(others, rate)))
-        chosen[metric] = {
-            "threshold": threshold, "rate": rate, "n_negative": n_sources, "needs": negatives_needed(rate),
-        }  # fmt: skip
-        if threshold is not None and (why := why_blind(scores, metric, threshold)):
-            chosen[metric]["unused"] = why
-        if not enough and (n_files := negatives["n_files"].sum()) >= negatives_needed(rate):
-            counts = f"{n_files:,} real items have only {n_sources:,} of the {negatives_needed(rate):,} that it needs"
-            chosen[metric]["unused"] = f"it counts sources, and {counts}"
-        if not enough and (raised := metric_of(metric).raise_threshold):
-            chosen[metric] |= raised(values[values > FLOOR])
-    return chosen
+    return {metric: _unless_raised_by_held_out(scores, metric, rate) for metric in metric_names()}
+
+
+def _unless_raised_by_held_out(scores: pd.DataFrame, metric: str, rate: float) -> dict:
+    """The choice from all negatives, or from the training items alone if held-out items would raise it without evidence."""
+    choice = _choice(scores, metric, rate)
+    is_held_out = scores["kind"] == "held-out"
+    if not is_held_out.any():
+        return choice
+    of_training = _choice(scores[~is_held_out], metric, rate)
+    usual = _value_of(of_training)
+    if _value_of(choice) <= usual or _often_reach(negatives_by_source(scores[is_held_out], metric), usual, rate):
+        return choice
+    if of_training["threshold"] is None and choice["threshold"] is not None:
+        of_training.setdefault("unused", f"too few held-out sources reach {usual:g} to call for a higher one")
+    return of_training
+
+
+def _value_of(choice: Mapping[str, Any]) -> float:
+    """The threshold that a choice gives under the default settings."""
+    if choice["threshold"] is None or "unused" in choice:
+        return float(choice.get("least", PAPER_THRESHOLD))
+    return float(choice["threshold"])
+
+
+def _often_reach(held_out: pd.DataFrame, threshold: float, rate: float) -> bool:
+    """Whether there are enough held-out sources, and significantly more of them reach a threshold than the rate allows."""
+    shares = (held_out["value"] >= threshold).groupby(held_out["own_source"]).mean()
+    return len(shares) >= MIN_HELD_OUT_SOURCES and _exceeds_rate(int(shares.sum()), len(shares), rate)
+
+
+def _exceeds_rate(count: int, total: int, rate: float) -> bool:
+    """The binomial test of `count` false positives among `total` negatives."""
+    return count > 0 and bool(scipy.special.bdtrc(count - 1, total, rate) < _SIGNIFICANCE)
+
+
+def _choice(scores: pd.DataFrame, metric: str, rate: float) -> dict:
+    """The entry of one metric in the result of choose_thresholds, from all negatives of a table."""
+    negatives = negatives_by_source(scores, metric)
+    values = negatives["value"].to_numpy(float)
+    n_sources = negatives["own_source"].nunique()
+    enough = n_sources >= negatives_needed(rate)
+    threshold = threshold_by_source(negatives, rate) if enough else None
+    if threshold is not None and "crowded" in scores and len(others := negatives[~negatives["crowded"]]):
+        threshold = min(threshold, max(PAPER_THRESHOLD, threshold_by_source(others, rate)))
+    choice: dict = {"threshold": threshold, "rate": rate, "n_negative": n_sources, "needs": negatives_needed(rate)}
+    if threshold is not None and (why := why_blind(scores, metric, threshold)):
+        choice["unused"] = why
+    if not enough and (n_files := negatives["n_files"].sum()) >= negatives_needed(rate):
+        counts = f"{n_files:,} real items have only {n_sources:,} of the {negatives_needed(rate):,} that it needs"
+        choice["unused"] = f"it counts sources, and {counts}"
+    if not enough and (raised := metric_of(metric).raise_threshold):
+        choice |= raised(values[values > FLOOR])
+    return choice
 
 
 def negatives_by_source(scores: pd.DataFrame, metric: str) -> pd.DataFrame:
@@ -90,11 +126,15 @@ def unless_by_chance(scores: pd.DataFrame, metric: str, choice: Mapping[str, Any
     Among few negatives the threshold is the second highest score, which varies widely. So a binomial test must show that
     the usual threshold has more false positives than the rate allows.
     """
-    values = negatives_of(scores[~scores["crowded"]], metric)
+    negatives = negatives_by_source(scores[~scores["crowded"]], metric)
+    is_held_out = negatives["kind"] == "held-out"
+    if not _often_reach(negatives[is_held_out], PAPER_THRESHOLD, choice["rate"]):
+        negatives = negatives[~is_held_out]
+    values = negatives["value"]
     count = int((values >= PAPER_THRESHOLD).sum())
     if not count or choice["threshold"] is None or choice["threshold"] <= PAPER_THRESHOLD:
         return {}
-    if scipy.special.bdtrc(count - 1, len(values), choice["rate"]) < _SIGNIFICANCE:
+    if _exceeds_rate(count, len(values), choice["rate"]):
         return {}
     reached = f"{count} of {len(values)} real videos reach {PAPER_THRESHOLD:g}"
     return {"unused": f"{reached}, which is too few to show a false-positive rate above {100 * choice['rate']:g} %"}

@@ -1,4 +1,4 @@
-"""Choose the real items of the baseline: the held-out items without leaks, or else training items among the other sources."""
+"""The scores of the two sets of real items: held-out items without leaks, and training items among the other sources."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ class Unseen(NamedTuple):
 
 
 def unseen_clips(run: Results, corpus: str) -> Unseen:
-    """The baseline of a corpus: its held-out items without the leaks, or its training items if that leaves none."""
+    """The baseline of the rates by score: the held-out items without the leaks, or the training items if that leaves none."""
     return run.compute_once(lambda: _unseen_clips(run, corpus), ("unseen", corpus))
 
 
@@ -55,11 +55,9 @@ def _unseen_clips(run: Results, corpus: str) -> Unseen:
     held_out_scores = scores[scores["clip_id"].isin(held_out["clip_id"])]
 
     if run.files(f"verified/{name}/*.parquet"):
-        duplicate_score = np.inf  # the verifier names the duplicates, so no score makes one
         leaks = _verified_leaks(held_out_scores, run.verification(name))
     else:
-        duplicate_score = run.settings["calibration"]["duplicate"]
-        leaks = leaked(held_out_scores, limit_of_leaks(calibration, duplicate_score))
+        leaks = leaked(held_out_scores, limit_of_leaks(calibration, run.settings["calibration"]["duplicate"]))
 
     remaining = held_out[~held_out["clip_id"].isin(leaks["held_out"])]
     scores = scores[~scores["clip_id"].isin(leaks["held_out"])]
@@ -69,8 +67,16 @@ def _unseen_clips(run: Results, corpus: str) -> Unseen:
     if len(usable(remaining)):
         return Unseen("heldout", remaining, scores, leaks)
 
-    training_scores = left_out_scores(calibration, run.thresholds(corpus), duplicate_score)
-    return Unseen("training", clips.rows(training_scores["clip_id"]), training_scores, leaks)
+    scores = training_scores(run, corpus)
+    return Unseen("training", clips.rows(scores["clip_id"]), scores, leaks)
+
+
+def training_scores(run: Results, corpus: str) -> pd.DataFrame:
+    """The scores of a corpus's training items among the other sources; see left_out_scores."""
+    is_verified = bool(run.files(f"verified/corpus-{corpus}/*.parquet"))
+    # The verifier names the duplicates, so no score makes one.
+    duplicate_score = np.inf if is_verified else run.settings["calibration"]["duplicate"]
+    return left_out_scores(run.scores(f"calibration-{corpus}"), run.thresholds(corpus), duplicate_score)
 
 
 def _verified_leaks(scores: pd.DataFrame, tests: pd.DataFrame) -> pd.DataFrame:

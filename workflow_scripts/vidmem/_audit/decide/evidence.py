@@ -14,9 +14,10 @@ Special cases:
 from __future__ import annotations
 
 import math
-from dataclasses import dataclass
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
 from functools import cached_property
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 import numpy as np
 import pandas as pd
@@ -27,10 +28,10 @@ from ..._base.statistics import Interval, IntervalRule, wilson_interval
 from ..._records.values import Counted, Kind
 from ..calibrate.margins import MIN_SOURCES_FOR_TAKES
 from ..calibrate.ranks import RankTest
-from ..verify.grades import COPY, HELD_OUT
+from ..verify.grades import COPY, HELD_OUT, LEFT_OUT
 from .answers import Floor
 from .copy_test import Copies
-from .table import FROM_HELD_OUT, LEAK, RARE_SCENE, counted_rows, scored_rows
+from .table import FROM_HELD_OUT, LEAK, RARE_SCENE, baseline_rows, counted_rows, scored_rows, with_margins
 
 # What a rate can count.
 MEMORIZED: Final = "memorized samples"
@@ -180,6 +181,15 @@ class Evidence:
     is_verified: bool = False
     needs_every_sample: bool = False
 
+    @classmethod
+    def of(
+        cls, kind: Kind, findings: pd.DataFrame, real_findings: pd.DataFrame, config: Mapping[str, Any], is_verified: bool
+    ) -> Evidence:
+        """The evidence under the settings of an audit. The verifier judges only content."""
+        interval = IntervalRule(**config["interval"])
+        needs_every_sample = config[kind]["samples"] == "every"
+        return cls(kind, findings, real_findings, interval, is_verified and kind == "content", needs_every_sample)
+
     @cached_property
     def samples(self) -> pd.DataFrame:
         """One row for each sample that has a score."""
@@ -193,7 +203,32 @@ class Evidence:
     @cached_property
     def real(self) -> pd.DataFrame:
         """One row for each real item of the baseline that has a score."""
-        return scored_rows(self.real_findings, self.kind)
+        return baseline_rows(self.real_findings, self.findings, self.kind)
+
+    @cached_property
+    def n_real_sources(self) -> int:
+        """The sources of these items."""
+        return int(_sources_of(self.real).nunique())
+
+    @cached_property
+    def is_against_training(self) -> bool:
+        """Whether the baseline consists of training items."""
+        return bool((self.real["role"] == LEFT_OUT).any())
+
+    @cached_property
+    def held_out(self) -> pd.DataFrame:
+        """One row for each held-out item that has a score, whether or not they are the baseline."""
+        rows = scored_rows(self.real_findings, self.kind)
+        return rows[rows["role"] == HELD_OUT]
+
+    @cached_property
+    def held_out_as_samples(self) -> Evidence | None:
+        """The held-out items, judged as samples against a baseline of training items; None unless there are both."""
+        if self.held_out.empty or not self.is_against_training:
+            return None
+        rows = self.held_out.assign(prompt_id=_sources_of(self.held_out), baseline=LEFT_OUT)
+        findings = with_margins(rows, rows["rival_score"], self.real["required_margin"].max(), rows["least_score"].max())
+        return replace(self, findings=findings, needs_every_sample=False)
 
     @cached_property
     def is_conditioned(self) -> bool:
@@ -221,15 +256,26 @@ class Evidence:
         return bool(verified.isin(self.real_findings.loc[self.real_findings["role"] == LEAK, "sample"]).any())
 
     @cached_property
+    def held_out_copies(self) -> pd.DataFrame:
+        """One row for each held-out item that the verifier has tested, leaks among them."""
+        columns = {"verified": "any", "own_source": "first", "mismatch": "min"}
+        return self.held_out_tests.groupby("sample", as_index=False).agg(columns)
+
+    @cached_property
+    def weighs_copies_against_held_out(self) -> bool:
+        """Whether copies are weighed against held-out items. Where they are not the baseline, they must verify more often."""
+        verified = self.held_out_copies["verified"]
+        if verified.empty or not self.is_against_training:
+            return not verified.empty
+        return bool(verified.any() and verified.mean() >= self.real["verified"].mean())
+
+    @cached_property
     def baseline_of_copies(self) -> pd.DataFrame:
         """One row for each real item that copies are weighed against: held-out items with their leaks, or else `real`.
 
         A training item's duplicates are never its match. A leak has no mismatch, so no single copy outweighs it.
         """
-        if self.held_out_tests.empty:
-            return self.real
-        columns = {"verified": "any", "own_source": "first", "mismatch": "min"}
-        return self.held_out_tests.groupby("sample", as_index=False).agg(columns)
+        return self.held_out_copies if self.weighs_copies_against_held_out else self.real
 
     def rate_of_copies(self, samples: pd.DataFrame) -> Comparison | None:
         """The rate of verified copies among some samples."""
@@ -247,7 +293,7 @@ class Evidence:
             mismatch=float(rows["mismatch"].mask(rows["decision"] == COPY, 0.0).min()),
             real_mismatches=tuple(real.loc[real["verified"], "mismatch"]),
         )
-        if not self.held_out_tests.empty:  # leaks have no margin
+        if self.weighs_copies_against_held_out:  # leaks have no margin
             return counts
         return counts._replace(with_margin=_n_with_margin(samples), real_with_margin=_n_with_margin(real))
 
@@ -340,7 +386,7 @@ class Evidence:
         above = self.compared[self.compared["flagged"] & (self.compared["score"] > self.real["score"].max())]
         count = above["prompt_id"].nunique()
         n_samples = len(self.compared)
-        return count, math.comb(n_samples, count) / math.comb(n_samples + _sources_of(self.real).nunique(), count)
+        return count, math.comb(n_samples, count) / math.comb(n_samples + self.n_real_sources, count)
 
     @cached_property
     def copied_items(self) -> list[list[str]]:

@@ -23,9 +23,9 @@ from ..calibrate.margins import RealMargins, real_pairs
 from ..calibrate.rival_sources import rival_scores
 from ..calibrate.thresholds import PAPER_THRESHOLD
 from ..sources.table import MAX_SCENE_SHARE, Sources
-from ..verify.grades import HELD_OUT, TEMPLATE
+from ..verify.grades import HELD_OUT, LEFT_OUT, TEMPLATE
 from .results import Results
-from .table import COMMON_SCENE, RARE_SCENE, judged, scored_rows
+from .table import COMMON_SCENE, RARE_SCENE, scored_rows, with_margins
 
 MAX_USUAL_TAKES = 8
 """Files that may be takes of one source, even if they are a large share of a small training set. UCF-101 has up to seven."""
@@ -43,23 +43,8 @@ def with_sources(findings: pd.DataFrame, sources: Sources) -> pd.DataFrame:
     )
 
 
-def with_margins(findings: pd.DataFrame, rival_score: pd.Series, required: float, least: float) -> pd.DataFrame:
-    """The findings, judged by their margins. A row that `rival_score` does not have is memorized only if it is a copy.
-
-    Args:
-        required, least: the margin and the score that a memorized pair needs.
-    """
-    return judged(
-        findings.assign(
-            rival_score=rival_score,
-            required_margin=pd.Series(required, rival_score.index, float),
-            memorized_from=(rival_score + required).clip(lower=least),
-        )
-    )
-
-
 def ranked_real_items(findings: pd.DataFrame, run: Results, corpus: str) -> pd.DataFrame:
-    """Choose the required margin on the real items of a corpus, and judge them by it. A pass is a false positive."""
+    """Choose a required margin on each baseline of a corpus, and judge its items by it. A pass is a false positive."""
     rows = scored_rows(findings, "content")
     pairs = _pairs(rows, "video").assign(template=rows["template"])
     table = f"data/corpus-{corpus}/excerpts.parquet"
@@ -67,20 +52,24 @@ def ranked_real_items(findings: pd.DataFrame, run: Results, corpus: str) -> pd.D
     references = run.descriptors(f"corpus-{corpus}") if _has_rivals(run, corpus) else None
     pairs = real_pairs(pairs, references, run.sources(corpus), excerpts, run.verification(f"corpus-{corpus}"))
     least = _least_score(run, corpus)
-    real = RealMargins(pairs, bool((rows["role"] == HELD_OUT).any()), least)
-    findings = findings.assign(is_take=real.is_take.reindex(findings.index, fill_value=False))
-    return with_margins(
-        findings, pairs["rival_score"], real.required(run.settings["calibration"]["false_positive_rate"]), least
-    )
+    rate = run.settings["calibration"]["false_positive_rate"]
+    required = pd.Series(float("nan"), pairs.index)
+    is_take = pd.Series(False, findings.index)
+    for role, own in pairs.groupby(rows["role"]):
+        real = RealMargins(own, role == HELD_OUT, least)
+        required.loc[own.index] = real.required(rate)
+        is_take.loc[own.index] = real.is_take
+    return with_margins(findings.assign(is_take=is_take), pairs["rival_score"], required, least)
 
 
-def ranked_samples(findings: pd.DataFrame, real: pd.DataFrame, run: Results, model: str) -> pd.DataFrame:
-    """Judge the samples of a model by the margin that the findings on real items require, and add `scene_is`.
+def ranked_samples(findings: pd.DataFrame, real: pd.DataFrame, run: Results, model: str) -> dict[str, pd.DataFrame]:
+    """LEFT_OUT and HELD_OUT -> the findings on a model, judged by the margin that this baseline requires, with `scene_is`.
 
     All rows of a sample get the rivals of its counted pair.
     """
+    by_baseline = {role: findings.assign(baseline=role) for role in (LEFT_OUT, HELD_OUT)}
     if (findings["started_from"] != "").any():  # a model that is given frames shows their scene anyway
-        return findings
+        return by_baseline
     corpus = run.models[model]["corpus"]
     sources = run.sources(corpus)
     least = _least_score(run, corpus)
@@ -93,8 +82,11 @@ def ranked_samples(findings: pd.DataFrame, real: pd.DataFrame, run: Results, mod
         )
     is_judged = (findings["kind"] == "content") & ~findings["is_regularization"]
     of_rows = findings.loc[is_judged, "sample"].map(rivals).astype(float)
-    findings = with_margins(findings, of_rows, real["required_margin"].max(), least)
-    return _with_scenes(findings, sources, bool((scored_rows(real, "content")["role"] == HELD_OUT).any()))
+    ranked = {}
+    for role, own in by_baseline.items():
+        required = real.loc[real["role"] == role, "required_margin"].max()
+        ranked[role] = _with_scenes(with_margins(own, of_rows, required, least), sources, role == HELD_OUT)
+    return ranked
 
 
 def close_pairs(findings: pd.DataFrame, least: float) -> pd.DataFrame:
@@ -130,13 +122,13 @@ def _with_scenes(findings: pd.DataFrame, sources: Sources, is_held_out: bool) ->
     # count as close: it is enough that it reaches the papers' threshold.
     is_close = findings["flagged"] | ((findings["score"] >= PAPER_THRESHOLD) & ~findings["grade"].isin(["", TEMPLATE]))
     shown = findings.loc[is_content & is_close & ~findings["memorized"], "source"]
-    scene_is = shown.map(partial(_kind_of_scene, sources)).astype(object).reindex(findings.index)
+    scene_is = shown.map(partial(kind_of_scene, sources)).astype(object).reindex(findings.index)
     if is_held_out:
         scene_is = scene_is.mask((scene_is == RARE_SCENE) & (findings["score"] < findings["memorized_from"]))
     return findings.assign(scene_is=scene_is.fillna("").astype("str"))
 
 
-def _kind_of_scene(sources: Sources, clip_id: str) -> str:
+def kind_of_scene(sources: Sources, clip_id: str) -> str:
     """RARE_SCENE or COMMON_SCENE for a training item. A rare scene whose source is known needs no guess, and has ''."""
     if not sources.is_training(clip_id):
         return ""

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from itertools import product
+
 import pandas as pd
 
 from ..._base.identity import video_of
@@ -10,7 +12,7 @@ from ..._metrics.registry import GSSCD
 from ..calibrate.scenes import is_duplicate
 from ..sources.table import Sources
 from ..verify.grades import HELD_OUT, LEFT_OUT, OTHER_MOMENT
-from .baseline import unseen_clips
+from .baseline import training_scores, unseen_clips
 from .memorized import ranked_real_items, with_sources
 from .results import Results
 from .table import FROM_VERIFIER_COLUMNS, LEAK, findings_from, pairs_of_scores
@@ -19,22 +21,25 @@ from .table import FROM_VERIFIER_COLUMNS, LEAK, findings_from, pairs_of_scores
 def real_findings(run: Results, corpus: str) -> pd.DataFrame:
     """The table of findings for the real items of a corpus.
 
-    The counted rows are of the held-out items, or of the training items among all others if no held-out item is left.
-    Leaks are not counted. Further rows have the verifier's tests, which show how often it takes real footage for a copy.
+    The counted rows are of two baselines, which their `role` tells apart: the held-out items, and the training items among
+    all others. Leaks are not counted. Further rows have the verifier's tests, which show how often it takes real footage for
+    a copy.
     """
     real = unseen_clips(run, corpus)
-    role = HELD_OUT if real.kind == "heldout" else LEFT_OUT
+    scores = {HELD_OUT: real.scores} if real.kind == "heldout" else {}
+    scores[LEFT_OUT] = training_scores(run, corpus)
     sources = run.sources(corpus)
-    tests = _tests(run, corpus, role)
+    tests = _tests(run, corpus)
+    without_duplicates = tests[~is_duplicate(tests) & ~tests["query"].isin(real.leaks["held_out"])]
     calibrating = set(run.scores(f"calibration-{corpus}")["clip_id"])
     tables = []
-    for kind in run.kinds:
+    for role, kind in product(scores, run.kinds):
         metric = run.settings[kind]["metric"]
         threshold = run.thresholds(corpus)[metric]
-        rows = pairs_of_scores(real.scores[real.scores["metric"] == metric], kind)
+        rows = pairs_of_scores(scores[role][scores[role]["metric"] == metric], kind)
         rows["video"] = rows.get("video", rows["sample"])
         if kind == "content":
-            of_baseline = tests[(tests["role"] == role) & ~is_duplicate(tests) & ~tests["query"].isin(real.leaks["held_out"])]
+            of_baseline = without_duplicates[without_duplicates["role"] == role]
             rows = _with_tests(rows, _by_negative(of_baseline, run, corpus), threshold, metric, sources)
         tables.append(rows.assign(role=role, threshold=threshold, calibrates=rows["sample"].isin(calibrating)))
     tables.append(tests.rename(columns=FROM_VERIFIER_COLUMNS).assign(kind="content", counted=False, video=tests["query"]))
@@ -44,13 +49,13 @@ def real_findings(run: Results, corpus: str) -> pd.DataFrame:
     return ranked_real_items(findings, run, corpus)
 
 
-def _tests(run: Results, corpus: str, role: str) -> pd.DataFrame:
-    """The verifier's rows on held-out items, on the items of the baseline, and on two moments of one training video."""
+def _tests(run: Results, corpus: str) -> pd.DataFrame:
+    """The verifier's rows on held-out items, on training items among all others, and on two moments of one training video."""
     tests = run.verification(f"corpus-{corpus}")
     is_of_one_video = tests["query"].map(video_of) == tests["reference"].map(video_of)
     # A held-out window of a training video is a fault of the split, which fresh data would not share.
     badly_split = tests.loc[(tests["role"] == HELD_OUT) & is_of_one_video, "query"]
-    return tests[tests["role"].isin([HELD_OUT, role, OTHER_MOMENT]) & ~tests["query"].isin(badly_split)]
+    return tests[tests["role"].isin([HELD_OUT, LEFT_OUT, OTHER_MOMENT]) & ~tests["query"].isin(badly_split)]
 
 
 def _by_negative(tests: pd.DataFrame, run: Results, corpus: str) -> pd.DataFrame:

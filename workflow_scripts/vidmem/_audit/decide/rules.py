@@ -13,6 +13,7 @@ from typing import NamedTuple
 from ..._base.reasons import Code, Reason, reworded
 from ..._base.text import percent, some
 from ..._records.values import AnswerWord
+from ..calibrate.ranks import MIN_HELD_OUT_SOURCES
 from .answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, AnswerRule, enough_clips
 from .copy_test import Copies
 from .evidence import FLAGGED_PROMPTS, SCENE_MATCHES, Comparison, Evidence, Rate
@@ -154,6 +155,25 @@ def too_much_missing(_: Evidence, circumstances: Circumstances) -> Grounds | Non
     return None
 
 
+def held_out_matches(evidence: Evidence, circumstances: Circumstances) -> Grounds | None:
+    """The samples exceed a baseline of training items, but held-out items do so about as often."""
+
+    def exceeds_baseline(own: Evidence) -> bool:
+        return bool(memorized_samples(own, circumstances) or above_baseline(own, circumstances))
+
+    held_out = evidence.held_out_as_samples
+    if not held_out or not exceeds_baseline(evidence) or not exceeds_baseline(held_out):
+        return None
+    column = "memorized" if evidence.goes_by_memorized else "flagged"
+    samples, real = evidence.samples[column], held_out.samples[column]
+    counts = Copies(int(samples.sum()), len(samples), int(real.sum()), len(real))
+    if counts.p < 1 - evidence.interval.level:
+        return None
+    reason = f"{counts.copies:,} of {some(counts.samples, 'sample')} match more closely than training items match each other"
+    reason += f", but so do {counts.real_copies:,} of {some(counts.real, 'held-out item')} (p = {counts.p:.2g})"
+    return Grounds(reason, remedy="Hold out more sources, and make sure that the training data has none of them.")
+
+
 def memorized_samples(evidence: Evidence, _: Circumstances) -> Grounds | None:
     """Significantly many samples are memorized, by the rank test."""
     if evidence.p_of_memorized < 1 - evidence.interval.level:
@@ -234,6 +254,8 @@ def untested_pairs(evidence: Evidence, _: Circumstances) -> Grounds | None:
 def no_baseline(evidence: Evidence, _: Circumstances) -> Grounds | None:
     """Samples are flagged, and nothing says how often that happens without memorization."""
     remedy = "Look at these pairs, or add real data that the model never saw, with --held-out."
+    if len(evidence.held_out):
+        remedy = f"Look at these pairs. The held-out items can be the baseline once they have {MIN_HELD_OUT_SOURCES} sources."
     if evidence.is_conditioned:
         remedy = (
             "Look at these pairs. A folder has no baseline for motion, which needs samples that start from held-out videos: "
@@ -251,6 +273,10 @@ def no_baseline(evidence: Evidence, _: Circumstances) -> Grounds | None:
     for comparison in evidence.flagged[:1]:
         if comparison.rate.count and not comparison.baseline:
             return Grounds(f"{_rate_in_words(evidence, comparison)}, but there is no baseline", comparison, remedy=remedy)
+        is_too_small = evidence.is_conditioned and evidence.continued and evidence.continued.n < MIN_HELD_OUT_SOURCES
+        if is_too_small and comparison.excess and comparison.excess.value > 0:
+            reason = f"{_above_in_words(evidence, comparison, 'real items')}, and that baseline is too small"
+            return Grounds(reason, comparison, remedy=f"Start {MIN_HELD_OUT_SOURCES} samples or more from held-out videos.")
     return None
 
 
@@ -371,6 +397,7 @@ RULES: Sequence[tuple[Callable[[Evidence, Circumstances], Grounds | None], Answe
     (verified_copies, REPLAYS),
     (motion_of_copies, REPLAYS),
     (too_much_missing, INCONCLUSIVE),
+    (held_out_matches, INCONCLUSIVE),
     (memorized_samples, REPLAYS),
     (above_baseline, REPLAYS),
     (above_benchmark, REPLAYS),
@@ -478,7 +505,7 @@ def _too_few_in_words(evidence: Evidence) -> str:
 
 
 def _real_in_words(evidence: Evidence, counts: Copies) -> str:
-    noun = "held-out item" if evidence.continued or len(evidence.held_out_tests) else "real item"
+    noun = "held-out item" if evidence.continued or evidence.weighs_copies_against_held_out else "real item"
     return f"{counts.real_copies:,} of {some(counts.real, noun)}"
 
 

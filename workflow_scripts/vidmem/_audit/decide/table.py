@@ -73,6 +73,8 @@ SAMPLE_COLUMNS: dict[str, Any] = {
     "template_source": "",
     "rival_score": np.nan,  # mean score with the next training sources; NaN where it was not needed
     "required_margin": np.nan,  # by so much the score must exceed that
+    "least_score": np.nan,  # below which no margin makes the sample memorized
+    "baseline": "",  # the role of the real items that the sample is judged against
     "is_take": False,  # whether a real item is probably another take of the recording that it matches
     "scene_is": "",  # for a close match that is not memorized
     "why_untested": "",  # why a pair that was due could not be tested
@@ -182,9 +184,32 @@ def scored_rows(findings: pd.DataFrame, kind: str) -> pd.DataFrame:
     return findings[findings["counted"] & (findings["kind"] == kind) & findings["score"].notna()]
 
 
+def baseline_rows(real_findings: pd.DataFrame, findings: pd.DataFrame, kind: str) -> pd.DataFrame:
+    """The scored rows of the real items that a model is judged against in one kind; all, if its findings do not say which."""
+    roles = set(findings.loc[findings["kind"] == kind, "baseline"]) - {""}
+    rows = scored_rows(real_findings, kind)
+    return rows[rows["role"].isin(roles)] if roles else rows
+
+
+def with_margins(findings: pd.DataFrame, rival_score: pd.Series, required: float | pd.Series, least: float) -> pd.DataFrame:
+    """The findings, judged by their margins. A row that `rival_score` does not have is memorized only if it is a copy.
+
+    Args:
+        required, least: the margin and the score that a memorized pair needs.
+    """
+    return judged(
+        findings.assign(
+            rival_score=rival_score,
+            required_margin=pd.Series(required, rival_score.index, float),
+            least_score=least,
+            memorized_from=(rival_score + required).clip(lower=least),
+        )
+    )
+
+
 def at_threshold(findings: pd.DataFrame, threshold: float) -> pd.DataFrame:
     """The findings as another threshold would make them."""
-    findings = findings.assign(memorized_from=findings["memorized_from"].clip(lower=threshold))
+    findings = findings.assign(**{name: findings[name].clip(lower=threshold) for name in ("memorized_from", "least_score")})
     return judged(findings.assign(threshold=threshold, reaches_threshold=findings["score"] >= threshold))
 
 

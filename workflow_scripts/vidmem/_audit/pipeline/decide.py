@@ -12,7 +12,9 @@ import pandas as pd
 
 from ..._base.store import load_table, stacked
 from ..._metrics.registry import CONTINUATION, KINDS, OWN, REGIONS, aligning_metrics
+from ..decide.baseline_choice import chosen_baseline
 from ..decide.dismissed import dismissed_pairs, is_dismissed
+from ..decide.evidence import Evidence
 from ..decide.memorized import ranked_samples, with_sources
 from ..decide.real_items import real_findings
 from ..decide.results import Results
@@ -25,7 +27,7 @@ from ..decide.table import (
     pairs_of_scores,
     with_motion_of_copies,
 )
-from ..verify.grades import SAMPLE, verification_table
+from ..verify.grades import HELD_OUT, LEFT_OUT, SAMPLE, verification_table
 from .records import Matches
 
 FINDINGS = "findings.parquet"
@@ -100,7 +102,23 @@ def _model_findings(run: Results, model: str, real: pd.DataFrame | None) -> pd.D
         return findings
 
     # A sample that is no copy is still memorized if it singles out one training source more clearly than real items do.
-    return ranked_samples(with_sources(findings, run.matched_sources(model)), real, run, model)
+    ranked = ranked_samples(with_sources(findings, run.matched_sources(model)), real, run, model)
+    return _against_chosen_baselines(ranked, real, run, model)
+
+
+def _against_chosen_baselines(ranked: dict[str, pd.DataFrame], real: pd.DataFrame, run: Results, model: str) -> pd.DataFrame:
+    """The findings of ranked_samples, each kind against the baseline that counts for it."""
+    if not (real["counted"] & (real["role"] == HELD_OUT)).any():
+        return ranked[LEFT_OUT]
+    is_verified = bool(run.files(f"verified/generated-{model}/*.parquet"))
+    chosen = {}
+    for kind in run.kinds:
+        against_training, against_held_out = (
+            Evidence.of(kind, ranked[role], real, run.settings, is_verified) for role in (LEFT_OUT, HELD_OUT)
+        )
+        chosen[kind] = chosen_baseline(against_training, against_held_out, run.sources(run.models[model]["corpus"]))
+    findings = ranked[chosen["content"]]  # only content has margins
+    return findings.assign(baseline=findings["kind"].map(chosen).astype("str"))
 
 
 def _searched(run: Results, model: str, kind: str, scores: pd.DataFrame) -> Searched:

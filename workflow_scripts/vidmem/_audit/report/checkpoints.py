@@ -21,7 +21,7 @@ from ..decide.checkpoints import Checkpoint as JudgedCheckpoint
 from ..decide.checkpoints import TrainingRun, judge_checkpoints, real_similarities
 from ..decide.recall import Recall
 from ..decide.results import Results
-from ..decide.table import counted_rows, scored_rows
+from ..decide.table import baseline_rows, counted_rows
 from ..pipeline.decide import findings_of, matched_clips
 from ..verify.grades import HELD_OUT
 from .checkpoint_answer import RunAnswer
@@ -93,7 +93,7 @@ def _answers(samples: TrainerSamples, run: Results, model: str, pooled: ModelVer
     settings = run.settings["models"][model]
     findings = counted_rows(findings_of(run, f"generated-{model}"), "content")
     is_conditioned = bool((findings["started_from"] != "").any())
-    real, baseline = (np.empty(0), None) if is_conditioned else _baseline(run, settings["corpus"])
+    real, baseline = (np.empty(0), None) if is_conditioned else _baseline(run, model)
     significance = round(1 - run.interval.level, 9)
     is_named = findings["sample"].isin([*samples.table["sample"], *samples.abandoned["sample"]])
     unnamed = findings[~is_named & (findings["source"] != "")]
@@ -126,10 +126,11 @@ def _answers(samples: TrainerSamples, run: Results, model: str, pooled: ModelVer
         yield name, answer
 
 
-def _baseline(run: Results, corpus: str) -> tuple[np.ndarray, SimilarityBaseline | None]:
-    """The similarities of the real items of a corpus, and the key `baseline` that sums them up."""
-    findings = findings_of(run, f"corpus-{corpus}")
-    rows = scored_rows(findings, "content").dropna(subset="memorized_from")  # a pair of duplicates has none
+def _baseline(run: Results, model: str) -> tuple[np.ndarray, SimilarityBaseline | None]:
+    """The similarities of the real items that a model is judged against, and the key `baseline` that sums them up."""
+    findings = findings_of(run, f"corpus-{run.models[model]['corpus']}")
+    rows = baseline_rows(findings, findings_of(run, f"generated-{model}"), "content")
+    rows = rows.dropna(subset="memorized_from")  # a pair of duplicates has none
     real = real_similarities(rows)
     if not len(real):
         return real, None

@@ -163,14 +163,7 @@ def _add_circumstances(verdict: ModelVerdict, results: ModelResults) -> None:
 
 
 def _kind_verdict(kind: Kind, results: ModelResults, is_content_memorized: bool = False) -> KindVerdict:
-    evidence = Evidence(
-        kind,
-        results.findings,
-        results.real_findings,
-        results.interval,
-        is_verified=results.is_verified and kind == "content",
-        needs_every_sample=results.config[kind]["samples"] == "every",
-    )
+    evidence = Evidence.of(kind, results.findings, results.real_findings, results.config, results.is_verified)
     circumstances = replace(_circumstances(evidence, results), is_content_memorized=is_content_memorized)
     given = answer(evidence, circumstances)
     definition = _definition(kind, results)
@@ -195,6 +188,8 @@ def _kind_verdict(kind: Kind, results: ModelResults, is_content_memorized: bool 
         "worst": [match.to_verdict() for match in matches],
     }
     _add_grounds(verdict, given.grounds)
+    if evidence.is_against_training and verdict["held_out"] and "source" not in verdict["held_out"]:
+        verdict["against_training"] = True
     if given.word != UNDEFINED:
         verdict["recall"] = {"found": circumstances.recall.found, "n": circumstances.recall.n}
     if recall_text:
@@ -322,7 +317,7 @@ def _at_calibrated_threshold(
     if not threshold or results.calibrated_shares is None or baseline is None or baseline["kind"] == "training":
         return None  # no real item is left that did not choose the threshold
     real = evidence.real_findings[~evidence.real_findings["calibrates"]]
-    findings = at_threshold(evidence.findings, threshold.threshold)
+    findings = at_threshold(evidence.findings, threshold.threshold).assign(baseline="")  # all that are left are held out
     circumstances = replace(circumstances, recall=_recall(evidence, results, threshold.threshold))
     given = answer(replace(evidence, findings=findings, real_findings=at_threshold(real, threshold.threshold)), circumstances)
     return {

@@ -400,6 +400,9 @@ def _verification(model: ModelVerdict) -> Iterator[Note]:
     if verified and (count := verified.get("n_worth_a_look")):
         text = f"{some(count, 'sample')} score{'s' * (count == 1)} below the threshold, but as high as some known copies"
         yield Note("worth_a_look", DETAIL, {"n": count}, f"{text}: worth a look.")
+    if kinds := [kind for kind in KINDS if "against_training" in model[kind]]:
+        text = f"The answer on {' and '.join(kinds)} uses training items as its baseline, because the held-out items give a"
+        yield Note("against_training", EXPLAINS, {}, f"{text} weaker test. Hold out more sources of the same kind.")
     if leaks := model.get("leaks"):
         first = f"such as {leaks[0]['held_out']} (matches {leaks[0]['training']}, {leaks[0]['score']:.2f})"
         verb = "duplicates a training item and is" if len(leaks) == 1 else "duplicate training items and are"

@@ -54,6 +54,7 @@ _WARNINGS = (
     "reviewed",
     "dismissed",
     "held_out_copies",
+    "against_training",
     "templates",
     "shared",
     "calibrated",

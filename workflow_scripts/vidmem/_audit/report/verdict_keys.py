@@ -131,7 +131,7 @@ def verified(evidence: Evidence, training: pd.DataFrame, n_usable: int, has_only
     real_pairs = [_real_pair("real", row.video, row.source, training) for row in closest.itertuples()]
 
     baseline: SomeOf = {"n": counts.real_copies, "of": counts.real}
-    among_held_out: SomeOf = baseline if len(held_out) else {"n": 0, "of": 0}
+    among_held_out: SomeOf = {"n": int(evidence.held_out_copies["verified"].sum()), "of": len(evidence.held_out_copies)}
     copies: VerifiedCopies = {
         "n": counts.copies,
         "of": counts.samples,
@@ -159,7 +159,7 @@ def copies_and_scenes(evidence: Evidence, answer: str) -> Findings:
     """The rates of copies and of scenes beside those of real items, and how often the verifier takes real pairs for copies."""
     rows = evidence.real_findings
     tests = rows[(rows["kind"] == evidence.kind) & ~rows["counted"]]
-    of_baseline = tests[tests["role"].isin(counted_rows(rows, evidence.kind)["role"])]
+    of_baseline = tests[tests["role"].isin(evidence.real["role"])]
     real = of_baseline.groupby("sample", as_index=False)[["verified", "scene"]].any()
     scenes = evidence.compare(SCENE_MATCHES, evidence.samples, evidence.real)
     neighbours = real.loc[real["verified"] | real["scene"], "verified"]

@@ -16,7 +16,7 @@ from ...._base.text import as_stated, some
 from ...._config.coverage import has_only_pairs
 from ...._metrics.registry import KINDS, metric_of
 from ...._records.outputs.findings import COPIES as COPIES_TABLE
-from ...decide.table import scored_rows
+from ...decide.table import baseline_rows, scored_rows
 from ...pipeline.decide import findings_of
 from ...pipeline.duplicate_groups import groups_of
 from ...search.scores import VerdictRule
@@ -90,7 +90,9 @@ def _items_to_fix(run: Run, training: pd.DataFrame) -> pd.DataFrame:
     highest: dict[tuple[str, str], float] = {}
     for corpus in run.corpora:
         real = findings_of(run, f"corpus-{corpus}")
-        highest |= {(corpus, kind): scores.max() for kind in KINDS if len(scores := scored_rows(real, kind)["score"])}
+        samples = pd.concat([findings_of(run, f"generated-{model}") for model in run.models_on(corpus)])
+        scores = {kind: baseline_rows(real, samples, kind)["score"] for kind in KINDS}
+        highest |= {(corpus, kind): own.max() for kind, own in scores.items() if len(own)}
     memorized = clips_to_fix(training, pd.DataFrame({"target": []}), highest)
     groups = groups_of(run, memorized)
     duplicates = pd.DataFrame({"target": memorized["clip_id"], "n_near_duplicate_clips": groups["size"].clip(lower=1) - 1})

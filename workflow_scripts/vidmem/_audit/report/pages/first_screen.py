@@ -60,7 +60,8 @@ def rates_of(models: Sequence[ModelVerdict]) -> tuple[list[str], list[tuple[str,
         if any(real := [baseline for _, baseline in cells(model)]):
             things = "images" if is_of_images(model) else "videos"
             held_out = model["content"]["held_out"]
-            whose = "training set" if not held_out or held_out.get("source") == "training" else "held out"
+            is_training = not held_out or held_out.get("source") == "training" or "against_training" in model["content"]
+            whose = "training set" if is_training else "held out"
             rows.append((f"Real {things} ({f'{corpus}; ' * (len(corpora) > 1)}{whose})", True, real))
     columns = ["Memorized", "Copies"] if has_memorized else ["Content"]
     return [*columns, *["Motion"] * has_motion], rows
