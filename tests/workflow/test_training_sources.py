@@ -86,8 +86,15 @@ def test_samples_of_an_unknown_source_are_named(scan):
 @pytest.mark.slow
 def test_scenes_stand_for_sources_unless_held_out_items_share_them(scan):
     _, content = scan("{} {}", sources="scenes", held_out=range(8, 16))
-    assert content["answer"] == "no evidence"
-    assert content["memorized"]["test"]["threshold"] > 0.8
+    assert (content["answer"], content["rule"]) == ("inconclusive", "held_out_matches")
+    assert "so do 8 of 8 held-out items" in content["reason"]
+
+
+def test_few_held_out_items_leave_the_baseline_to_the_training_items(scan):
+    result, content = scan("v_Walk_g{:02d}_c{:02d}", held_out=[30])
+    assert (content["answer"], len(result.memorized), content["against_training"]) == ("replays", N_MEMORIZED, True)
+    assert (content["memorized"]["test"]["n_real"], content["held_out"]["n"]) == (N_SOURCES, 1)
+    assert "uses training items as its baseline" in " ".join(str(result).split())
 
 
 def test_scenes_stand_for_sources(scan):

@@ -6,12 +6,13 @@ _audit/decide/table.py describes the result.
 from __future__ import annotations
 
 from functools import partial
-from typing import Any
+from typing import Any, cast
 
 import pandas as pd
 
 from ..._base.store import load_table, stacked
 from ..._metrics.registry import CONTINUATION, KINDS, OWN, REGIONS, aligning_metrics
+from ..._records.values import Kind
 from ..decide.baseline_choice import chosen_baseline
 from ..decide.dismissed import dismissed_pairs, is_dismissed
 from ..decide.evidence import Evidence
@@ -114,7 +115,7 @@ def _against_chosen_baselines(ranked: dict[str, pd.DataFrame], real: pd.DataFram
     chosen = {}
     for kind in run.kinds:
         against_training, against_held_out = (
-            Evidence.of(kind, ranked[role], real, run.settings, is_verified) for role in (LEFT_OUT, HELD_OUT)
+            Evidence.of(cast(Kind, kind), ranked[role], real, run.settings, is_verified) for role in (LEFT_OUT, HELD_OUT)
         )
         chosen[kind] = chosen_baseline(against_training, against_held_out, run.sources(run.models[model]["corpus"]))
     findings = ranked[chosen["content"]]  # only content has margins
