@@ -250,7 +250,8 @@ def parse(words: Sequence[str]) -> argparse.Namespace:
     _check_options(rest, given)
     if given.command in BEFORE_TRAINING and rest and _is_further_set(rest[0], given):
         raise VidmemError("one folder", f"also {rest[0]}", "vidmem", "vidmem duplicates FOLDER --against OTHER")
-    if rest and rest[0] == own[1] and not rest[0].startswith("-") and not rest[0].endswith(CONFIGURATIONS):
+    is_first_word_left = rest[:1] == own[1:2] and given.command != "gate"  # the gate may get the same word twice
+    if rest and is_first_word_left and not rest[0].startswith("-") and not rest[0].endswith(CONFIGURATIONS):
         if os.path.isdir(rest[0]):
             raise VidmemError("options before folders", rest[0], "vidmem", "vidmem audit --training FOLDER --generated FOLDER")
         raise VidmemError(f"a command of {', '.join(COMMANDS)}, or a configuration", rest[0], "vidmem", "vidmem --help")

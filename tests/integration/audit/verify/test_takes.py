@@ -75,14 +75,18 @@ def with_ending(frames, number, side):
     return frames
 
 
-@pytest.mark.parametrize(("draw", "side"), [(sentence, 4), (repetition, 8)])
-def test_clips_that_begin_with_the_same_frames_and_end_differently_are_not_close(tmp_path, draw, side):
-    source = write(tmp_path / "source.mp4", with_ending(draw(0), 0, side))
-    other_ending = judged(write(tmp_path / "other.mp4", with_ending(draw(0), 1, side)), source)
-    compressed = judged(write(tmp_path / "copy.mp4", with_ending(draw(0), 0, side), crf=28), source)
+def test_clips_that_begin_with_the_same_frames_and_end_differently_are_not_close(tmp_path):
+    source = write(tmp_path / "source.mp4", with_ending(sentence(0), 0, 4))
+    other_ending = judged(write(tmp_path / "other.mp4", with_ending(sentence(0), 1, 4)), source)
+    compressed = judged(write(tmp_path / "copy.mp4", with_ending(sentence(0), 0, 4), crf=28), source)
     assert other_ending.verified
     assert other_ending.mismatch > MAX_CLOSE_MISMATCH
     assert compressed.mismatch < 0.1
+
+
+def test_a_repetition_that_ends_with_another_object_has_other_frames(tmp_path):
+    source, other = (write(tmp_path / f"{number}.mp4", with_ending(repetition(0), number, 8)) for number in range(2))
+    assert not judged(other, source).verified
 
 
 def test_a_logo_leaves_a_copy_close(tmp_path):

@@ -76,3 +76,13 @@ def test_a_short_segment_must_agree_more_closely():
     assert FrameMatch(correlation=0.8, unshared=0.1, displacement=0.05, seconds=2).is_same
     assert not FrameMatch(correlation=0.8, unshared=0.1, displacement=0.05, seconds=0.5).is_same
     assert not FrameMatch().is_same
+
+
+def test_graphics_excuse_unshared_movement_only_near_themselves(stream):
+    source = swaying(np.random.default_rng(1), np.zeros(16))
+    with_bar = source.copy()
+    with_bar[:, :5, :12] = 255 * stream.integers(0, 2, (5, 12))
+    with_other_movement = with_bar.copy()
+    with_other_movement[:, 32:44, 32:44] = source[::-1, 32:44, 32:44]
+    assert matched(with_bar, source).is_repost
+    assert matched(with_other_movement, source).unshared > 0.5

@@ -64,7 +64,7 @@ def judge_pair(
     layouts: LayoutMatcher | None,
     second_look: FrameComparer | None = None,
 ) -> Finding:
-    """A sample is a copy if it agrees with its source in more than a pose, and no other take explains it nearly as well.
+    """A sample is a copy if it shares more than a pose or camera motion with its source, and no other take comes near.
 
     Any other pair is the same scene, a template such as a watermark, or unrelated.
     Blank samples, such as a title card, do not come here: queries.py compares their lettering instead.

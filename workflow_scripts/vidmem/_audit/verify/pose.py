@@ -6,6 +6,7 @@ Special cases:
     * A drawing that may share only a pose must be close to its match. Equal fine detail is not enough, because the icons of one
       family are built from identical parts.
     * A pair that shares only a pose is not named as contested. Its margin can still make the sample memorized.
+    * Two moving videos are compared at their matching frames, and only before a backdrop; see judge_pair.
     * A product photograph with another print in its centre may not verify.
 """
 
