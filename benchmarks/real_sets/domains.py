@@ -24,6 +24,8 @@ DOMAINS = {
     "turntables": "cars and chairs that turn on white",
     "actors": "*test:* sentences of Javanese actors",
     "gestures": "*test:* repetitions of hand gestures",
+    "driving": "*test:* laps in a driving simulator",
+    "wrist-camera": "*test:* grasps of a cloth, seen from a robot's wrists",
 }
 """The rows of the table: each set with its title."""
 SEPARATE_TRAITS = {"other-place": "other places", "other-take": "other takes", "new-person": "new people"}

@@ -312,17 +312,21 @@ def trimmed_frames(entry: Entry) -> range:
 @pytest.mark.parametrize("name", DOMAINS)
 def test_a_planted_copy_is_cut_from_its_source_and_an_unseen_item_from_none(name):
     listed = read_manifest(MANIFESTS / f"{name}.csv")
-    sources = {(entry.repository, entry.path): entry for entry in listed if not entry.is_sample}
+    training = [entry for entry in listed if not entry.is_sample]
     for sample in (entry for entry in listed if entry.is_sample):
-        source = sources.get((sample.repository, sample.path))
+        sources = [entry for entry in training if (entry.repository, entry.path) == (sample.repository, sample.path)]
         if sample.trait == "other-place":
-            assert set(trimmed_frames(sample)).isdisjoint(trimmed_frames(source))
+            assert sources
+            assert all(set(trimmed_frames(sample)).isdisjoint(trimmed_frames(source)) for source in sources)
         elif sample.trait in ("3dim", "visionnerf"):
-            assert source is None
-            (render,) = (entry for entry in sources.values() if entry.name == sample.source)
+            assert not sources
+            (render,) = (entry for entry in training if entry.name == sample.source)
             assert Path(render.path).name == Path(sample.path).name.replace("_hyp", "_tgt")
         elif sample.trait != "duplicate":
-            assert (source.name if source else "") == sample.source
+            if len(sources) > 1:  # a recording that is cut into several training clips
+                start = int(re.search(r"start_frame=(\d+)", sample.cut)[1])
+                sources = [source for source in sources if start in trimmed_frames(source)]
+            assert [source.name for source in sources] == ([sample.source] if sample.source else [])
 
 
 AUDIT_AND_GATE = """
