@@ -73,6 +73,13 @@ def test_a_replay_of_a_run_verifies_by_its_figure_even_without_the_same_frames(t
     assert verifies(paired(tmp_path, "copy", redrawn(run(1, 0, True)), run(1, 0, True)), look=None)
 
 
+def test_subtitles_that_come_and_go_in_one_video_hide_no_copy(tmp_path):
+    subtitled = run(1, 0)
+    for number in (*range(10, 25), *range(35, 50)):
+        cv2.putText(subtitled[number], "Jump!", (40, 120), cv2.FONT_HERSHEY_SIMPLEX, 0.4, (255, 255, 255))
+    assert verifies(paired(tmp_path, "copy", subtitled, run(1, 0)))
+
+
 def test_another_product_in_the_same_turn_is_no_copy(tmp_path):
     other_product = paired(tmp_path, "other", turning(shoe(1)), turning(shoe(0)))
     assert pixels_agree(other_product)

@@ -1,9 +1,11 @@
-"""Take the motion of the camera out of the changes of a video. See `own_changes`.
+"""Take the motion of the camera out of the changes of a video. See `own_movement`.
 
 Before a fixed camera, the scene cancels in the difference of two frames. Under a moving one, it is most of that difference.
 """
 
 from __future__ import annotations
+
+from typing import NamedTuple
 
 import cv2
 import numpy as np
@@ -13,35 +15,74 @@ from .images import HALF_GRID_NEIGHBOURHOOD, local_mean
 
 MAX_CAMERA_RESIDUAL = 1 / 3
 """The camera explains the change at a place if it leaves less than this fraction of its energy. Interpolation leaves some."""
+MIN_CAMERA_SHARE = 0.5
+"""The camera moves if its motion explains this fraction of the energy of a video's changes."""
+MOVER_SIDE = 3
+"""Side of the squares over which the energy of the remaining changes is averaged, to weigh them. A small figure fills one."""
 MOTION_CRITERIA = (cv2.TERM_CRITERIA_COUNT | cv2.TERM_CRITERIA_EPS, 15, 1e-3)
 """The fit of the camera's motion stops after so many iterations, or when the correlation changes by less than this."""
 
 
-def own_changes(before: np.ndarray, after: np.ndarray, inside: np.ndarray) -> np.ndarray:
-    """The differences of pairs of frames, without what the camera's motion explains, float32 [n, h, w].
+FramePairs = tuple[np.ndarray, np.ndarray]
+"""The detail of the earlier and of the later frame of each change of a video, float32 [n, h, w] each."""
 
-    That motion is an affine map for each pair. What stands still in the frame, such as a score bar or a logo, does not change
-    either. The strip that the camera brings into view is left out, because it has nothing to be compared with.
+
+class OwnMovement(NamedTuple):
+    """What moves in two videos apart from their camera; float32 [n, h, w] each.
+
+    Attributes:
+        sample, source: the differences of their frames, without what the camera's motion explains.
+    """
+
+    sample: np.ndarray
+    source: np.ndarray
+
+    @property
+    def energies(self) -> np.ndarray:
+        """The local energy of the changes of the sample, and of the source, float32 [2, n, h, w].
+
+        With it as a weight, a small figure outweighs what the fit has left of the scene, which any two runs through it share.
+        """
+        return np.array([[local_mean(change**2, MOVER_SIDE) for change in changes] for changes in self])
+
+
+def own_movement(sample: FramePairs, source: FramePairs, inside: np.ndarray) -> OwnMovement | None:
+    """The paired changes of two registered videos, without the motion of the camera that they share.
+
+    That motion is one affine map for each change, so that equal videos have equal changes even where the fit goes astray.
+    What stands still in the frame, such as a score bar or a logo, does not change either. The strip that the camera brings
+    into view is left out, because it has nothing to be compared with.
 
     Args:
-        before, after: the detail of the earlier and the later frames, float32 [n, h, w] each.
-        inside: the pixels that they have, bool [h, w]. Their detail is 0 elsewhere.
+        inside: the pixels that both videos have, bool [h, w]. Their detail is 0 elsewhere.
+
+    Returns:
+        None unless the camera makes most of the change. Otherwise the fit has only followed a large subject.
     """
-    still = (before + after).mean(axis=0) / 2
-    changes = []
-    for earlier, later in zip(before, after):
-        # A bold score bar draws the fit to no motion, and a repeating pattern draws the shift to a wrong period.
-        starts = {(0, 0), _shift(earlier - still, later - still)}
-        candidates = [_own_change(earlier, later, _motion(earlier, later, inside, start), inside) for start in sorted(starts)]
-        changes.append(min(candidates, key=lambda candidate: candidate[0])[1])
-    return np.stack(changes)
+    before, after = (np.stack(frames, axis=1) for frames in zip(sample, source))
+    still = (before + after).mean(axis=(0, 1)) / 2
+    changes = np.stack([_own_change(earlier, later, still, inside) for earlier, later in zip(before, after)])
+    if np.square(changes).sum() >= (1 - MIN_CAMERA_SHARE) * np.square(after - before).sum():
+        return None
+    return OwnMovement(changes[:, 0], changes[:, 1])
 
 
-def _own_change(earlier: np.ndarray, later: np.ndarray, motion: np.ndarray, inside: np.ndarray) -> tuple[float, np.ndarray]:
-    """The energy that one motion of the camera leaves unexplained, and the change without that motion, float32 [h, w]."""
+def _own_change(earlier: np.ndarray, later: np.ndarray, still: np.ndarray, inside: np.ndarray) -> np.ndarray:
+    """One change of both videos, float32 [2, h, w] like their frames. `still` is their mean frame, float32 [h, w]."""
+    first = earlier.mean(axis=0)
+    second = later.mean(axis=0)
+    # A bold score bar draws the fit to no motion, and a repeating pattern draws the shift to a wrong period.
+    starts = sorted({(0, 0), _shift(first - still, second - still)})
+    candidates = [_without(_motion(first, second, inside, start), earlier, later, inside) for start in starts]
+    return min(candidates, key=lambda candidate: candidate[0])[1]
+
+
+def _without(motion: np.ndarray, earlier: np.ndarray, later: np.ndarray, inside: np.ndarray) -> tuple[float, np.ndarray]:
+    """The energy that one motion of the camera leaves unexplained, and the change of both videos without that motion."""
     plain = later - earlier
-    residual = (later - _moved(earlier, motion, cv2.INTER_CUBIC)) * inside
-    plain_energy, residual_energy = (local_mean(change**2, HALF_GRID_NEIGHBOURHOOD) for change in (plain, residual))
+    residual = (later - np.stack([_moved(frame, motion, cv2.INTER_CUBIC) for frame in earlier])) * inside
+    plain_energy = local_mean(np.square(plain).sum(axis=0), HALF_GRID_NEIGHBOURHOOD)
+    residual_energy = local_mean(np.square(residual).sum(axis=0), HALF_GRID_NEIGHBOURHOOD)
     was_in_view = _moved(inside.astype(np.float32), motion, cv2.INTER_LINEAR) > 0.99
     is_own = was_in_view & (residual_energy >= MAX_CAMERA_RESIDUAL * plain_energy)
     unexplained = float(np.minimum(plain_energy, residual_energy).sum())

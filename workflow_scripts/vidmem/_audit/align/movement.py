@@ -12,8 +12,9 @@ import cv2
 import numpy as np
 
 from ..._base.machine.faults import suppress_file_faults
+from .camera import own_movement
 from .images import DETAIL_SIGMAS, FLAT_LEVELS, blurred, correlation, distances, local_mean
-from .mismatch import mismatch_of_details
+from .mismatch import MAX_CLOSE_MISMATCH, mismatch_of_details
 from .overlays import MIN_DIFFERING_DISTANCE, at_contrast_of
 from .speed import Line, fitted_line
 
@@ -31,6 +32,8 @@ MIN_CHANGE_FRAMES = 4
 """Frames that both videos need before their changes are compared. Shorter ones are compared as still frames."""
 MIN_FRAME_CORRELATION = 0.75
 """Correlation of changes that the same frames need. A speaker's other sentences reach 0.65; a compressed repost had 0.73."""
+MIN_OWN_CORRELATION = 0.5
+"""Correlation that they need without the motion of the camera. Other runs through a level of a game reach 0.3."""
 MAX_DISPLACEMENT = 0.06
 """Shift of the moving parts of the same frames, in pixels of 80 a side. Reposts have none, and other push-ups 0.07 or more."""
 MAX_UNSHARED = 0.35
@@ -86,6 +89,9 @@ class FrameMatch(NamedTuple):
         seconds: the length of the segment, in the video in which it is shorter.
         mismatch_spread: how much more some pairs of frames differ than others; see mismatch_of. Noise and compression change
             all frames alike. Two animations that begin with the same frames differ in the later ones.
+        mismatch: the median of these mismatches.
+        own_correlation: as `correlation`, without the motion of the camera. It is 1 if the camera stands still, or nothing else
+            moves. It is also 1 if `correlation` is too low for the same frames, because they may then be paired wrongly.
     """
 
     correlation: float = 0.0
@@ -95,6 +101,8 @@ class FrameMatch(NamedTuple):
     levels: float = 0.0
     seconds: float = SEGMENT_S
     mismatch_spread: float = 0.0
+    mismatch: float = 1.0
+    own_correlation: float = 1.0
 
     @property
     def distance(self) -> float:
@@ -113,7 +121,12 @@ class FrameMatch(NamedTuple):
     @property
     def is_same(self) -> bool:
         """Whether the two videos have the same frames where they move."""
-        return self.distance <= 1
+        return self.distance <= 1 and self.own_correlation >= MIN_OWN_CORRELATION
+
+    @property
+    def is_close(self) -> bool:
+        """Whether most frames agree in every place, and so do their events. They may lie a little apart in time."""
+        return self.mismatch < MAX_CLOSE_MISMATCH and self.own_correlation >= MIN_OWN_CORRELATION
 
     @property
     def is_repost(self) -> bool:
@@ -156,7 +169,7 @@ def match_frames(
     changes = _changes(drawn, line, fps)
     variances = shared_variances(drawn, shown)
     mismatches = [mismatch_of_details(pair, inside) for pair in zip(drawn * is_uncovered, registered * is_uncovered)]
-    return FrameMatch(
+    match = FrameMatch(
         correlation=weakest_correlation(changes, source_changes, variances),
         unshared=_unshared_movement(changes, source_changes, is_uncovered),
         displacement=_displacement(drawn, registered, is_uncovered),
@@ -164,7 +177,11 @@ def match_frames(
         levels=math.sqrt(variances.max()),
         seconds=(np.ptp(sample.seconds[rows]) + 1 / fps) * min(1.0, abs(line.speed)),
         mismatch_spread=float(np.ptp(np.quantile(mismatches, [SPREAD_QUANTILE, 1 - SPREAD_QUANTILE]))),
+        mismatch=float(np.median(mismatches)),
     )
+    if match.correlation < MIN_FRAME_CORRELATION:
+        return match
+    return match._replace(own_correlation=_own_correlation(drawn, registered, inside, lag=len(drawn) - len(changes)))
 
 
 def rough_correlation(sample: Frames, source: Frames, second: float, fps: float) -> float:
@@ -244,14 +261,30 @@ def _changes(frames: np.ndarray, line: Line, fps: float) -> np.ndarray:
     return frames[lag:] - frames[:-lag]
 
 
-def weakest_correlation(own: np.ndarray, other: np.ndarray, weights: np.ndarray | float) -> float:
-    """The weighted correlation of paired changes: the least of the first half, the second, and the outer two quarters."""
-    terms = np.stack([(product * weights).sum(axis=(1, 2)) for product in (own * other, own**2, other**2)], dtype=float)
+def weakest_correlation(own: np.ndarray, other: np.ndarray, weights: np.ndarray | float, noise: float = 0.0) -> float:
+    """The weighted correlation of paired changes: the least of the first half, the second, and the outer two quarters.
+
+    Changes that are far weaker than `noise` grey levels count as agreeing.
+    """
+    products = own * other, own**2, other**2
+    terms = np.stack([((product + noise**2) * weights).sum(axis=(1, 2)) for product in products], dtype=float)
     half = len(own) // 2
     whole = terms.sum(axis=1)
     middle = terms[:, half // 2 : half // 2 + half].sum(axis=1)
     halves = np.stack([terms[:, :half].sum(axis=1), terms[:, half:].sum(axis=1), whole - middle]) + WHOLE_SEGMENT_WEIGHT * whole
     return float((halves[:, 0] / np.sqrt(halves[:, 1] * halves[:, 2] + 1e-6)).min())
+
+
+def _own_correlation(sample: np.ndarray, source: np.ndarray, inside: np.ndarray, lag: int) -> float:
+    """FrameMatch.own_correlation of paired frames, float32 [n, h, w], whose changes span `lag` frames.
+
+    In two runs, each has events that the other lacks. Subtitles add some to only one video, so the better side counts.
+    """
+    own = own_movement((sample[:-lag], sample[lag:]), (source[:-lag], source[lag:]), inside)
+    if own is None:
+        return 1.0
+    weights = own.energies + 1e-3  # where nothing remains, all places count alike
+    return max(weakest_correlation(own.sample, own.source, side, NOISE_CHANGE_LEVELS) for side in weights)
 
 
 def _unshared_movement(own: np.ndarray, other: np.ndarray, mask: np.ndarray) -> float:

@@ -31,7 +31,7 @@ from ..align.thumbnails import Thumbnail
 from ..verify.agreement import MIN_REDRAWN_SCORE, pixels_agree
 from ..verify.moments import Moment, on_grid
 from ..verify.pairs import Pair
-from .same_frames import FRAME_REACH_S, SIDE, SameFrame, frames_around, same_frames
+from .same_frames import CLOCK_HZ, FRAME_REACH_S, SIDE, SameFrame, frames_around, same_frames
 from .second_look import moves_fast
 from .views import View, pixel_warp
 
@@ -111,7 +111,8 @@ def _match_around(closest: SameFrame, pair: Pair, speed: float | None = None) ->
 
 def _reach_of(moment: Moment) -> tuple[list[float], float]:
     """The middle of a moment and the seconds on either side, as frames_around takes them."""
-    first, end = moment.span.start / moment.recording.fps, moment.span.stop / moment.recording.fps
+    first = moment.span.start / moment.recording.fps
+    end = moment.span.stop / moment.recording.fps - 1 / CLOCK_HZ  # the frame at the stop may be of the next shot
     return [(first + end) / 2], (end - first) / 2
 
 

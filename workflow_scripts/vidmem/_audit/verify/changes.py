@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 import numpy as np
 
-from ..align.camera import own_changes
+from ..align.camera import own_movement
 from ..align.images import HALF_GRID_NEIGHBOURHOOD, local_mean
 from ..align.in_time import PATH_SPEEDS, lines_at_speed
 from ..align.movement import LAG_S, MIN_LAGS_PER_VIDEO, SEGMENT_S, WHOLE_SEGMENT_WEIGHT, weakest_correlation
@@ -23,10 +23,6 @@ OTHER_SPEED_COST = 0.15
 """Subtracted from the score at a speed other than 1, and again backwards. Each is another chance for a different take."""
 MISSING_OVERLAP_COST = 1.5
 """Subtracted in proportion to the part of a segment that lies outside a video. Such offsets are further chances, too."""
-MIN_CAMERA_SHARE = 0.5
-"""The camera moves if its motion explains this fraction of the energy of a video's changes."""
-MOVER_SIDE = 3
-"""Side of the squares over which the energy of the remaining changes is averaged, to weigh them. A small figure fills one."""
 
 
 class Change(NamedTuple):
@@ -115,24 +111,17 @@ def shared_change(sample: np.ndarray, source: np.ndarray, correlations: np.ndarr
 def share_without_camera(change: Change, sample: np.ndarray, source: np.ndarray, inside: np.ndarray) -> float:
     """The fraction of the correlation of a segment's changes that remains once the camera's motion is taken out, 0..1.
 
-    It is 1 unless the camera makes most of the change in both videos. Otherwise the fit has only followed a large subject.
-
     Args:
         sample, source: the frames in which shared_change has found the segment.
         inside: the pixels that both videos have, bool [h, w].
     """
-    plain = []
-    own = []
-    for frames, numbers, lag in ((source, change.columns, change.source_lag), (sample, change.rows, change.lag)):
-        before, after = frames[numbers], frames[numbers + lag]
-        plain.append(after - before)
-        own.append(own_changes(before, after, inside))
-        if np.square(own[-1]).sum() > (1 - MIN_CAMERA_SHARE) * np.square(plain[-1]).sum():
-            return 1.0
-    # A small figure must outweigh what the fit leaves of the scene, which is faint, but shared by any two runs.
-    weights = np.stack([local_mean(energy, MOVER_SIDE) for energy in np.square(own).sum(axis=0)])
-    with_camera = weakest_correlation(_damped(plain[0]), _damped(plain[1]), 1.0)
-    without_camera = weakest_correlation(_damped(own[0]), _damped(own[1]), weights)
+    drawn = sample[change.rows], sample[change.rows + change.lag]
+    shown = source[change.columns], source[change.columns + change.source_lag]
+    own = own_movement(drawn, shown, inside)
+    if own is None:
+        return 1.0
+    with_camera = weakest_correlation(_damped(drawn[1] - drawn[0]), _damped(shown[1] - shown[0]), 1.0)
+    without_camera = weakest_correlation(_damped(own.sample), _damped(own.source), own.energies.sum(axis=0))
     return float(np.clip(without_camera / max(with_camera, 1e-6), 0, 1))
 
 

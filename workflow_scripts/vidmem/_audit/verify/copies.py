@@ -25,7 +25,7 @@ from ..align.mismatch import MAX_CLOSE_MISMATCH
 from ..align.movement import FrameMatch
 from .agreement import MIN_CHANGE_EVIDENCE, Agreement, agreement_of
 from .layout import LayoutMatcher
-from .next_take import compare_with_takes, has_same_frames
+from .next_take import SecondLook, compare_with_takes, has_same_frames
 from .pairs import Pair
 from .pose import has_backdrop, shares_only_pose
 from .rivals import Rival, RivalComparison, compare_with_rivals, count_template_items
@@ -80,7 +80,7 @@ def judge_pair(
     # The files show movements that are too small or too brief for the sampled frames.
     if agreement.holds and not pair.change and not (pair.are_videos and compare_frames(pair).moves):
         return _finding(compare_with_rivals(pair, score, agreement, rivals, other_moments, layouts), pair.mismatch)
-    has_same_events = agreement.holds and pair.change and _agrees_in_events(pair)
+    has_same_events = agreement.holds and pair.change and _agrees_in_events(pair, compare_frames)
     if has_same_events or (pair.are_videos and has_same_frames(compare_frames(pair))):
         comparison = compare_with_takes(pair, score, rivals, other_moments, compare_frames)
         mismatch = math.nan if comparison.has_close_take else _mismatch_of_videos(pair, compare_frames(pair))
@@ -110,12 +110,17 @@ def _mismatch_of_videos(pair: Pair, frames: FrameMatch) -> float:
     return pair.mismatch if pair.evidence == 1 else max(pair.mismatch, MAX_CLOSE_MISMATCH)
 
 
-def _agrees_in_events(pair: Pair) -> bool:
-    """Whether two moving videos that agree share more than the motion of the camera, as over a level or a turntable."""
-    if pair.evidence == 1:
-        return True  # their sampled frames are equal
+def _agrees_in_events(pair: Pair, compare_frames: SecondLook) -> bool:
+    """Whether two moving videos that agree share more than a pose or the motion of the camera, as on a turntable or in a game.
+
+    The frames of their files overrule the sampled ones either way, because those of a copy can fall between its source's.
+    """
+    if pair.evidence == 1:  # their sampled frames are equal
+        return True
     is_common_pose = has_backdrop(pair.overlay) and shares_only_pose(pair.overlay)
-    return not is_common_pose and pair.evidence_without_camera >= MIN_CHANGE_EVIDENCE
+    if is_common_pose or pair.evidence_without_camera < MIN_CHANGE_EVIDENCE:
+        return compare_frames(pair).is_close
+    return compare_frames(pair).own_correlation >= MIN_CHANGE_EVIDENCE
 
 
 def _is_common_pose(pair: Pair) -> bool:

@@ -71,14 +71,16 @@ class Footage:
 
     def sample_position(self, match: Match) -> Position:
         """Where a match lies in its sample, with the part of the sample that it concerns."""
-        name, frame = match["query"], int(match["query_frame"])
+        name = match["query"]
+        frame = int(match["query_frame"])
         part = part_of(frame, match["reference"], self._segments.get(name, []), self._frames_left)
         return Position("query", name, frame, *part)
 
     def _frames_left(self, segment: Segment) -> float:
         """How many frames of its source remain after a segment; infinite if that file is lost."""
         with suppress(VidmemError, ClipError):
-            sample, source = self.recording("query", segment.query), self.recording("reference", segment.reference)
+            sample = self.recording("query", segment.query)
+            source = self.recording("reference", segment.reference)
             return source.frames - segment.reference_first - segment.frames * segment.speed * source.fps / (sample.fps or 1)
         return math.inf
 

@@ -88,8 +88,8 @@ class Verifier:
         return self._pair_at(self.footage.sample_position(match), self.footage.source_position(match))
 
     def _read_pair(self, sample: Position, source: Position) -> Pair:
-        drawn, shown = self.footage.moment(sample), self.footage.moment(source)
-        return Pair(drawn, at_frame_shown(shown, drawn.image))
+        drawn = self.footage.moment(sample)
+        return Pair(drawn, at_frame_shown(self.footage.moment(source), drawn.image))
 
     def _rivals(self, match: Match, rivals: Iterable[Match]) -> Iterator[Rival]:
         for rival in rivals:
