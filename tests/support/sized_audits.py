@@ -34,6 +34,7 @@ def paper_audit(**keys):
 def films(videos=0, sources=({"kind": "webvid", "path": "absent.csv"},), **keys):
     """The keys of an audit of the corpus 'films'. If its sources are absent, it has so many videos of 18 s."""
     model = {"kind": "diffusers", "corpus": "films", "pipeline": "RaMViDPipeline", "path": "absent", "unconditional": 2000}
+    model |= {"steps": 25, "size": [256, 256], "frames": 16}
     return {
         "run": "sized",
         "coverage": "whole",

@@ -22,7 +22,9 @@ def pairs(job, line):
 def test_the_jobs_of_a_module_ask_for_what_they_need(project, run, monkeypatch):
     folder = project()
     monkeypatch.chdir(folder)
-    stated = films(400_000, shards=3, sample_shards=2)
+    stated = films(
+        400_000, shards=3, sample_shards=2, first_pass=False, descriptors={"preset": "sscd-288"}, controls={"clips": 40}
+    )
     (folder / "sized.yaml").write_text(yaml.safe_dump(stated))
     (folder / "outer.smk").write_text(MODULE)
     profile = folder / "profiles/slurm/profile.yaml"

@@ -165,7 +165,8 @@ def held_out_matches(evidence: Evidence, circumstances: Circumstances) -> Ground
     if not held_out or not exceeds_baseline(evidence) or not exceeds_baseline(held_out):
         return None
     column = "memorized" if evidence.goes_by_memorized else "flagged"
-    samples, real = evidence.samples[column], held_out.samples[column]
+    samples = evidence.samples[column]
+    real = held_out.samples[column]
     counts = Copies(int(samples.sum()), len(samples), int(real.sum()), len(real))
     if counts.p < 1 - evidence.interval.level:
         return None

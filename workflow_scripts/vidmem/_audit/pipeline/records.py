@@ -65,7 +65,7 @@ class Calibration(NamedTuple):
     """Which real videos are negatives, and which threshold their scores give."""
 
     false_positive_rate: float = 0.01
-    otherwise: float | None = None
+    otherwise: float | None = 0.5
     negatives: int = 1000
     duplicate: float = 0.75
     background: float = 0.5
