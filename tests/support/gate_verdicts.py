@@ -27,6 +27,11 @@ def lacking(compared=78, failed=0):
     return made
 
 
+def seconds(compared, present=None):
+    """One side of the key `coverage`."""
+    return {"compared_s": compared, "present_s": compared if present is None else present, "lost_s": 0}
+
+
 def unnamed(made):
     """A verdict of the first release, which names no prompts."""
     made["models"]["m"] |= {"prompts": None, "replayed": None}

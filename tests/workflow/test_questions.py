@@ -69,7 +69,7 @@ def test_an_audit_is_not_worse_than_itself(finished, run):
     assert row[["n", "difference", "p", "passes"]].tolist() == [model["n_prompts"], 0, 1, True]
     assert row[["before", "now"]].tolist() == pytest.approx([len(model["content"]["memorized"]["prompts"]) / row["n"]] * 2)
     assert table["passes"].all()
-    assert "The models pass the gate." in told
+    assert "The models pass the gate on the searched part." in told
 
 
 def test_a_limit_or_missing_training_clips_fail_the_run_and_it_says_which(finished, run):

@@ -7,7 +7,7 @@ import re
 import pandas as pd
 import pytest
 
-from gate_verdicts import FEW, MANY, lacking, rows, unnamed, verdict
+from gate_verdicts import FEW, MANY, lacking, rows, seconds, unnamed, verdict
 from refusals import refused
 from vidmem._base.statistics import mcnemar
 from vidmem._tools.gate.comparison import compare_verdicts
@@ -45,7 +45,8 @@ def of_a_fraction(fraction, seed=0):
     sources = [{"name": "webvid", "fraction": fraction, "seed": seed}]
     made["models"]["m"]["coverage"] = {
         "mode": "whole",
-        "generated": {"present_s": 80, "lost_s": 0},
+        "training": seconds(160),
+        "generated": seconds(80),
         "part": {"n_searched": int(7800 * fraction), "n_listed": 7800, "sources": sources},
     }
     return made

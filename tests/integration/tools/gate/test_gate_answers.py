@@ -3,7 +3,7 @@
 import pandas as pd
 import pytest
 
-from gate_verdicts import verdict
+from gate_verdicts import seconds, verdict
 from vidmem._tools.gate.comparison import compare_verdicts
 from vidmem._tools.gate.limits import check_limits
 from vidmem._tools.gate.rows import COLUMNS, gate_text
@@ -153,11 +153,11 @@ def test_a_rise_by_motion_is_read_by_its_answer(now, before, rules):
     assert failed(moving(*now), moving(*before)) == rules
 
 
-@pytest.mark.parametrize(("seconds", "rules"), [(60, []), (0, ["motion"])])
-def test_videos_without_motion_pass_but_images_do_not_stand_in_for_videos(seconds, rules):
+@pytest.mark.parametrize(("length", "rules"), [(60, []), (0, ["motion"])])
+def test_videos_without_motion_pass_but_images_do_not_stand_in_for_videos(length, rules):
     still = moving("not defined", 0)
     model_of(still)["motion"]["share"] = None
-    model_of(still)["coverage"] = {"mode": "windows", "generated": {"present_s": seconds, "lost_s": 0}}
+    model_of(still)["coverage"] = {"mode": "windows", "training": seconds(160), "generated": seconds(length)}
     assert failed(still, moving("no evidence", 1)) == rules
     assert failed(moving("no evidence", 1), still) == []
     assert failed(moving("replays", 20), still) == ["motion"]
@@ -181,3 +181,25 @@ def test_far_fewer_samples_of_the_same_prompts_are_no_pass():
     model_of(before)["content"]["verified"]["of"] = 120
     assert "only 30 usable samples, and the released one had 120" in gate_text(table(audited(), before))
     assert failed(audited(), before) == ["missing"]
+
+
+def searched(training, generated):
+    """A verdict that has compared so many of the 60 s of each side."""
+    made = audited("no evidence" if training == generated == 60 else "inconclusive")
+    model_of(made)["coverage"] = {"mode": "windows", "training": seconds(training, 60), "generated": seconds(generated, 60)}
+    return made
+
+
+@pytest.mark.parametrize(
+    ("now", "before", "rules"),
+    [((20, 60), (60, 60), ["missing"]), ((20, 20), (20, 60), ["missing"]), ((20, 60), (20, 60), []), ((60, 60), (20, 20), [])],
+)
+def test_seconds_that_only_the_released_audit_searched_are_no_pass(now, before, rules):
+    assert failed(searched(*now), searched(*before)) == rules
+
+
+def test_a_pass_names_the_seconds_that_neither_audit_searched():
+    made = searched(20, 60)
+    text = gate_text(table(made, made), made["models"])
+    assert "m: Only 20 of 60 s of the training videos were compared." in text
+    assert text.endswith("The models pass the gate on the searched part.")

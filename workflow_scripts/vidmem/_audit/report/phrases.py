@@ -142,7 +142,7 @@ def unread(coverage: Coverage) -> str:
             parts.append(seconds_compared(side, what))
     if not parts:
         return ""
-    text = f"only {' and '.join(parts)} were compared"
+    text = only_compared(parts)
     return text if coverage["mode"] == "whole" else f"{text} ({coverage.get('why', 'coverage: whole compares all')})"
 
 
@@ -150,11 +150,22 @@ def unsearched(coverage: Coverage | None) -> str:
     """How much was compared, as a part of a reason, if the settings left something out; '' if they did not."""
     if not coverage:
         return ""
-    sides = [seconds_compared(coverage[name], what) for name, what in SIDES.items() if _has_unsearched(coverage[name])]
-    parts = [f"only {' and '.join(sides)} were compared"] if sides else []
+    parts = [only_compared(sides.values())] if (sides := unsearched_sides(coverage)) else []
     if (part := coverage.get("part")) and part["n_searched"] < part["n_listed"]:
         parts.append(f"only {searched_share(part)} was searched")
     return ", and ".join(parts)
+
+
+def unsearched_sides(coverage: Coverage | None) -> dict[ComparedSide, str]:
+    """Each side of which the settings left seconds out -> how many of its seconds were compared."""
+    if not coverage:
+        return {}
+    return {name: seconds_compared(coverage[name], what) for name, what in SIDES.items() if _has_unsearched(coverage[name])}
+
+
+def only_compared(seconds: Iterable[str]) -> str:
+    """Some results of seconds_compared, as a part of a sentence."""
+    return f"only {' and '.join(seconds)} were compared"
 
 
 def _has_unsearched(side: SideCoverage) -> bool:

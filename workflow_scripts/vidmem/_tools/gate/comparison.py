@@ -6,6 +6,7 @@ Special cases:
     * A model fails if the new verdict lacks it.
     * A model fails the rule `missing` if it has under half as many usable samples as the released one. A `gate.common` below
       one half lowers that share.
+    * It fails that rule, too, if only the new audit leaves seconds of the training videos or of the samples unsearched.
     * Unchanged samples pass if only the method, the weights, the first pass or the training sources differ, even if more of
       them count as copies.
 """
@@ -15,6 +16,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ..._audit.report.phrases import only_compared, unsearched_sides
 from ..._base.reasons import Code
 from ..._base.text import on_one_line, some
 from ..._metrics.registry import REGIONS
@@ -54,6 +56,8 @@ def compare_verdicts(
         named = "" if mine == theirs else f"compared with model {on_one_line(theirs)}"
         if note := _far_fewer_samples(one, other, section["common"]):
             yield gate_row(mine, one, rule="missing", passes=False, note=note, reason_code=Code.TOO_FEW.value)
+        if note := _newly_unsearched(one, other):
+            yield gate_row(mine, one, rule="missing", passes=False, note=note)
         for kind in shared_kinds(one, other):
             cells = with_notes(compared_rates(one, other, kind, rule), unlike_settings(one, other, kind), named, *differences)
             yield gate_row(mine, one, kind=kind, rule="against", **_excused(cells, is_unchanged))
@@ -86,3 +90,13 @@ def _far_fewer_samples(now: ModelVerdict, before: ModelVerdict, common: float) -
     if mine >= min(MIN_SHARE_OF_SAMPLES, common) * theirs:
         return ""
     return f"the audit has only {some(mine, noun)}, and the released one had {theirs:,}, so it may miss a rise; generate more"
+
+
+def _newly_unsearched(now: ModelVerdict, before: ModelVerdict) -> str:
+    """Why an audit would miss copies that the released one would have found; '' if it searched no less."""
+    if "coverage" not in before:  # it read windows
+        return ""
+    mine, theirs = (unsearched_sides(model.get("coverage")) for model in (now, before))
+    if not (seconds := [words for side, words in mine.items() if side not in theirs]):
+        return ""
+    return f"{only_compared(seconds)}, and the released audit compared all; use coverage: whole, or raise longest_video_s"

@@ -8,9 +8,9 @@ from typing import Any
 import pandas as pd
 
 from ..._audit.report.notes import review_notes
-from ..._audit.report.phrases import pairs_warnings, part_of, part_warning
+from ..._audit.report.phrases import only_compared, pairs_warnings, part_of, part_warning, unsearched_sides
 from ..._base.reasons import Code
-from ..._base.text import on_one_line, percent
+from ..._base.text import on_one_line, percent, sentence
 from ..._records.outputs.tools import GATE
 from ..._records.verdict import ModelVerdict
 
@@ -18,6 +18,7 @@ COLUMNS = GATE.names
 TEXT_COLUMNS = ("kind", "new", "gone", "test", "note", "reason_code", "counts")
 NOT_DEFINED = "not checked: the rate is not defined"
 TOO_FEW = "too few to decide"
+UNSEARCHED = "The gate says nothing about copies in the other seconds."
 NAMED = 3
 """Most prompts of each verdict that an error names."""
 
@@ -54,10 +55,13 @@ def gate_text(table: pd.DataFrame, models: Mapping[str, ModelVerdict] | None = N
         lines += [f"      {on_one_line(name)}: {note.text}" for note in review_notes(model) if note.kind == "reviewed"]
         if part := part_of(model):
             lines.append(f"      {on_one_line(name)}: {part_warning(part)}")
+        if sides := unsearched_sides(model.get("coverage")):
+            lines.append(f"      {on_one_line(name)}: {sentence(only_compared(sides.values()))} {UNSEARCHED}")
     lines += [f"      {warning}" for warning in pairs_warnings(models.values())]
     lines += filter(None, [note])
     passed = table["passes"].all()
-    scope = " on the searched part" * any(map(part_of, models.values()))
+    is_in_part = any(part_of(model) or unsearched_sides(model.get("coverage")) for model in models.values())
+    scope = " on the searched part" * is_in_part
     return "\n".join([*lines, f"The models pass the gate{scope}." if passed else "The models fail the gate."])
 
 
