@@ -4,6 +4,7 @@ import pandas as pd
 import pytest
 
 from gate_verdicts import seconds, verdict
+from vidmem._audit.decide.copy_test import Copies
 from vidmem._tools.gate.comparison import compare_verdicts
 from vidmem._tools.gate.limits import check_limits
 from vidmem._tools.gate.rows import COLUMNS, gate_text
@@ -121,6 +122,14 @@ def test_a_copy_passes_only_if_real_items_verify_as_closely(real, content, secti
     now = audited("inconclusive", "a", copies="a", **{"rule": "held_out_copies"} | content)
     model_of(now)["content"]["verified"]["mismatch"] = {"samples": 0.3, "real": real}
     assert failed(now, audited(), **section) == rules
+
+
+@pytest.mark.parametrize(("samples", "mismatch"), [(30, 0.14), (400, 0.12)])
+def test_a_close_copy_fails_although_it_does_not_decide_the_answer(samples, mismatch):
+    assert not Copies(1, samples, 2, 29, mismatch, (0.24, 0.4)).are_significant
+    now = audited("inconclusive", "a", copies="a", rule="held_out_copies")
+    model_of(now)["content"]["verified"]["mismatch"] = {"samples": mismatch, "real": 0.24}
+    assert failed(now, audited()) == ["new_copies"]
 
 
 def test_a_model_that_is_given_frames_goes_by_flags_outside_templates():

@@ -4,6 +4,7 @@ Special cases:
     * A sample whose frames could not be read for verification counts as a new copy.
     * Unless `gate.new_copies` is stated, copies pass if real items verify about as often and as closely. That needs a known
       closeness of the real items, so it excuses nothing beside held-out duplicates, or for a model that is given frames.
+      It never excuses a close copy, with a mismatch below 0.2.
     * Newly exposed sources fail a model only if its answer on content is *memorized*. Otherwise they may be chance.
     * A copy exposes its source, so `gate.new_copies` allows as many sources, unless `gate.new_sources` is stated.
     * Against a verdict without verification, copies are not compared.
@@ -15,6 +16,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from ..._audit.align.mismatch import MAX_CLOSE_MISMATCH
 from ..._audit.decide.answers import REPLAYS
 from ..._audit.decide.rules import held_out_copies
 from ..._records.answer import ExposedSource, KindVerdict, VerifiedCopies
@@ -58,10 +60,11 @@ def _only_in(one: VerifiedCopies, other: VerifiedCopies) -> list[str]:
 
 
 def _has_only_chance_copies(content: KindVerdict) -> bool:
-    """Whether real items outweigh the copies, in an audit where a single close copy would have decided the answer."""
+    """Whether real items outweigh the copies, and none is close. Among many samples, a close one may not decide the answer."""
     mismatch = content["verified"].get("mismatch")
-    has_tested_closeness = mismatch and None not in (mismatch["samples"], mismatch["real"]) and "beyond_input" not in content
-    return content.get("rule") == held_out_copies.__name__ and bool(has_tested_closeness)
+    if content.get("rule") != held_out_copies.__name__ or "beyond_input" in content or not mismatch:
+        return False
+    return mismatch["real"] is not None and (mismatch["samples"] or 0) >= MAX_CLOSE_MISMATCH
 
 
 def new_sources(now: ModelVerdict, before: ModelVerdict, section: Mapping[str, Any]) -> dict[str, Any]:
