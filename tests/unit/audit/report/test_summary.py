@@ -218,6 +218,11 @@ def test_a_statement_on_unconditional_images_speaks_of_nothing_that_they_lack():
     assert [word for word in ("prompt", "frame", "video", "motion", "sound", "these models") if word in text] == []
 
 
+def test_a_statement_names_the_baseline_that_the_answer_rests_on():
+    assert "Real held-out items were compared" in statement_on(MODEL)
+    assert "Training items were compared" in statement_on(changed(content={"against_training": True}))
+
+
 def test_a_statement_lists_copies_under_a_heading_and_without_their_prompts():
     assert "The closest verified copies:\n\n* p-0 matches car.mp4\n" in statement_on(with_copies("A"))
 

@@ -188,6 +188,7 @@ def _method(verdict: Verdict, copies: Mapping[str, tuple[int, int]]) -> Iterator
         yield "\n".join(f"* **{word.capitalize()}:** {meaning}" for word, meaning in THREE_WORDS.items())
     floors = [model[kind]["held_out"] for model in models for kind in KINDS]
     trained = any(floor and floor.get("source") == "training" for floor in floors)
+    trained |= any("against_training" in model[kind] for model in models for kind in KINDS)
     others = "Training items were compared with all other sources" if trained else "Real held-out items were compared"
     yield f"{others} in the same way. Their matches are false positives, and provide the baseline."
     found = [f"{count} of {total} by {kind}" for kind, (count, total) in copies.items() if total]
