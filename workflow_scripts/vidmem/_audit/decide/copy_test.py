@@ -1,7 +1,7 @@
 """Whether verified copies decide the answer, where the verifier also passes some real items. See `Copies`.
 
 Special cases:
-    * Without held-out data, a second test of the frequency counts only the copies that also have the required margin. Unnamed
+    * Against training items, a second test of the frequency counts only the copies that also have the required margin. Unnamed
       takes of one recording verify with each other, but mostly lack that margin.
     * Only the frequency counts for a model that was given frames, and where held-out items duplicate training items. Unseen
       data then has exact copies, too.

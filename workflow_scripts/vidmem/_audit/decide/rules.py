@@ -260,12 +260,12 @@ def no_baseline(evidence: Evidence, _: Circumstances) -> Grounds | None:
     if evidence.is_conditioned:
         remedy = (
             "Look at these pairs. A folder has no baseline for motion, which needs samples that start from held-out videos: "
-            "heldout in prompts.splits, or a list with input and target."
+            "heldout in prompts.splits with a prompts.limit of 0, or a list with input and target."
         )
     if evidence.is_conditioned and evidence.kind == "content":
         remedy = (
             "Add samples that start from the first frames of --held-out videos, and name each frame as its video. "
-            "For a model that vidmem runs, add heldout to prompts.splits."
+            "For a model that vidmem runs, add heldout to prompts.splits, and set prompts.limit to 0."
         )
     counts = evidence.copies_among(evidence.samples)
     if counts.copies:  # earlier rules have dealt with all copies but those of a model that was given frames
