@@ -23,17 +23,23 @@ def tables(evidence, test):
     return with_doubts(with_probes(scores, evidence), with_probes(image_means(scores), evidence))
 
 
-@pytest.mark.parametrize(("columns", "test", "expected"), [
-    (VERIFIED, "copy", {"copied", "alike"}),
-    (VERIFIED, "similarity", {"copied"}),
-    ({}, "copy", {"copied", "alike"}),
-    ({}, "similarity", set()),
+@pytest.mark.parametrize(("test", "expected"), [
+    ("copy", {"copied", "alike"}),
+    ("similarity", {"copied"}),
 ])  # fmt: skip
-def test_look_alikes_contradict_nothing_and_a_check_that_was_not_stored_neither(columns, test, expected):
-    scores, images = tables(EVIDENCE.assign(**columns), test)
+def test_look_alikes_contradict_nothing(test, expected):
+    scores, images = tables(EVIDENCE.assign(**VERIFIED), test)
     assert set(images.query("inconclusive")["image_id"]) == expected
     assert scores.query("image_id == 'lucky'")["inconclusive"].tolist() == [test == "copy", False]
     assert (images["denoising_loss"] == 1).all()
+
+
+@pytest.mark.parametrize(("test", "doubt_if_shown"), [("copy", "ordinary_copies"), ("similarity", "unchecked")])
+def test_a_stored_probe_without_the_checks_confirms_no_failure(test, doubt_if_shown):
+    _, images = tables(EVIDENCE, test)
+    expected = {"copied": doubt_if_shown, "alike": doubt_if_shown, "lucky": "", "unseen": "unchecked"}
+    assert images.set_index("image_id")["doubt"].to_dict() == expected
+    assert "--forcerun probe_model" in " ".join(inverted(images, {}))
 
 
 def test_the_terminal_names_the_items_and_the_page_counts_them(tmp_path):

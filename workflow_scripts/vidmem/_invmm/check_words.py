@@ -18,10 +18,12 @@ REASONS = {
     Doubt.ORDINARY_COPIES: "the search failed where ordinary samples succeed",
     Doubt.OTHER_SAMPLER: "the sampler of the tests draws unlike the model's own",
     Doubt.LOW_LOSS: "the denoising loss is far below that of every held-out item",
+    Doubt.UNCHECKED: "the stored run did not check the model's own samples for copies and NaN",
 }
 _REMEDIES = {
     Doubt.NOT_FINITE: " Try float32, and check the weights.",
     Doubt.LOW_LOSS: " Try more steps, and audit the model's samples.",
+    Doubt.UNCHECKED: " Add --forcerun probe_model, which inverts nothing again.",
 }
 ONE_SEED = "A ranking by one seed tells little: in a small trial, an item's score varied 2.6-fold between seeds."
 

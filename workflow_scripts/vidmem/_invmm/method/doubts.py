@@ -4,6 +4,8 @@ Special cases:
     * A replica always counts. The checks change no score, and no rank.
     * Under the papers' presets, only verified copies among the ordinary samples contradict a failure, and no look-alikes.
     * A low loss shows that the model knows an item, and not that it draws it. So it accuses nobody, and only raises a doubt.
+    * A stored probe without `n_verified` drew its samples with the sampler of the test, and did not notice NaN. So its
+      finding nothing does not confirm a failure.
 """
 
 from __future__ import annotations
@@ -30,6 +32,7 @@ class Doubt(StrEnum):
     ORDINARY_COPIES = "ordinary_copies"
     OTHER_SAMPLER = "other_sampler"
     LOW_LOSS = "low_loss"
+    UNCHECKED = "unchecked"
 
 
 def doubts_of(rows: pd.DataFrame, baseline_losses: pd.Series) -> pd.Series:
@@ -40,13 +43,14 @@ def doubts_of(rows: pd.DataFrame, baseline_losses: pd.Series) -> pd.Series:
         baseline_losses: the denoising loss of each held-out item.
     """
     checks = rows[[*CHECKS, "sampler_is_alike"]].astype("Float64").astype(float)
-    loss, is_checked = checks["denoising_loss"], checks["n_ordinary"].notna()
+    loss, is_probed = checks["denoising_loss"], checks["n_ordinary"].notna()
     factor = LOSS_FACTOR if baseline_losses.count() >= MIN_HELD_OUT else LOSS_FACTOR_OF_FEW
     signs = {
-        Doubt.NOT_FINITE: (rows["status"] == "diverged") | (checks["n_not_finite"] > 0) | (is_checked & ~np.isfinite(loss)),
+        Doubt.NOT_FINITE: (rows["status"] == "diverged") | (checks["n_not_finite"] > 0) | (is_probed & ~np.isfinite(loss)),
         Doubt.ORDINARY_COPIES: (checks["n_verified"] > 0) | ((checks["n_shown"] > 0) & (rows["test"] == COPY)),
         Doubt.OTHER_SAMPLER: checks["sampler_is_alike"] == 0,
         Doubt.LOW_LOSS: factor * loss < baseline_losses.astype(float).min(),
+        Doubt.UNCHECKED: is_probed & checks["n_verified"].isna(),
     }
     first = np.select([*signs.values()], [doubt.value for doubt in signs], "")
     return pd.Series(first, rows.index, object).where(rows["status"].isin(["not_replicated", "diverged"]), "")

@@ -20,7 +20,7 @@ _CHECKS = {
 }
 _DOUBT = {
     "inconclusive": "Whether it was not replicated, and that [says nothing](methods/inversion.md#inconclusive).",
-    "doubt": "Why it is inconclusive: `not_finite`, `ordinary_copies`, `other_sampler` or `low_loss`.",
+    "doubt": "Why it is inconclusive: `not_finite`, `ordinary_copies`, `other_sampler`, `low_loss` or `unchecked`.",
 }
 _PROBE = {
     **_CHECKS,
