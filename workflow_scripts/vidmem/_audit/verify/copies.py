@@ -113,7 +113,7 @@ def _mismatch_of_videos(pair: Pair, frames: FrameMatch) -> float:
 def _agrees_in_events(pair: Pair, compare_frames: SecondLook) -> bool:
     """Whether two moving videos that agree share more than a pose or the motion of the camera, as on a turntable or in a game.
 
-    The frames of their files overrule the sampled ones either way, because those of a copy can fall between its source's.
+    The sampled frames of a copy can fall between those of its source. So all frames of their files can overrule them.
     """
     if pair.evidence == 1:  # their sampled frames are equal
         return True
