@@ -97,6 +97,12 @@ def test_samples_with_nan_are_named_as_the_reason(place):
     assert ("inconclusive" in str(result).splitlines()[0], "NaN" in str(result), "More steps" in str(result)) == (1, 1, 0)
 
 
+def test_a_decoder_that_gives_nan_is_not_blamed_on_the_size(capsys):
+    result = vidmem.invert({"3": digit("3")}, overflowing("decoder"), **QUICK | {"progress": True})
+    assert "larger size" not in capsys.readouterr().err
+    assert result.scores["autoencoder_similarity"].isna().all()
+
+
 @pytest.mark.parametrize("sampler", [OWN_SAMPLER, "DDIMScheduler"])
 def test_a_test_whose_samples_are_nan_has_not_merely_failed(sampler):
     plan, targets = replace(PLAN, sampler=sampler, steps=5), [Target("3", frames_of(digit("3")))]

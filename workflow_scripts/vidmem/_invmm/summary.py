@@ -38,7 +38,7 @@ class InvertedItem:
         name, caption: those of its file.
         reason: why it was not inverted; '' if it was.
         inversion: the outcome; None if it was not inverted.
-        autoencoder_similarity: similarity of the item to its own reconstruction; NaN for a model of pixels.
+        autoencoder_similarity: similarity of the item to its own reconstruction; NaN if it has no finite one.
         shown: frames side by side, uint8 [h, w, 3], of the item, of a sample from the found noise, and of one from the prior.
         start_s: where it begins in its file, seconds.
         checks: what was measured of it without any inversion, by the names in CHECKS of doubts.py.

@@ -84,10 +84,14 @@ def _invert_one(inverter: Inverter, listed: InvertedItem, target: Target, store:
 
 
 def _autoencoder_similarity(model: InvertibleModel, describe: Describe, frames: np.ndarray) -> float:
-    """Similarity of an item to its own reconstruction, as a test measures it; NaN for a model of pixels."""
+    """Similarity of an item to its own reconstruction, as a test measures it; NaN if it has no finite reconstruction."""
     if model.autoencoder is None:
         return math.nan
-    own, again = (np.asarray(describe(clip), np.float32) for clip in (model.as_drawn(frames), model.reconstruct(frames)))
+    with model.watching_samples() as are_finite:
+        reconstruction = model.reconstruct(frames)
+    if not all(are_finite):  # its black frames would blame the size of the item
+        return math.nan
+    own, again = (np.asarray(describe(clip), np.float32) for clip in (model.as_drawn(frames), reconstruction))
     return float((own * again).sum(1).min())
 
 

@@ -193,7 +193,8 @@ INVERT_TABLE = Layout(
         "score": _SCORE,
         "best_similarity": _BEST_SIMILARITY,
         "p_value": "(k + 1) / (n + 1), if k of n items of the baseline rank at least as high.",
-        "autoencoder_similarity": "Similarity of the item to its own reconstruction; empty for a model of pixels.",
+        "autoencoder_similarity": "Similarity of the item to its own reconstruction; empty for a model of pixels, "
+        "or if the autoencoder gives NaN.",
         "guidance": "The guidance scale at which the test passed, or else the best one of the last test.",
         **_COST,
         "caption": "The caption of the item.",
