@@ -126,7 +126,8 @@ class FrameMatch(NamedTuple):
     @property
     def is_close(self) -> bool:
         """Whether most frames agree in every place, and so do their events. They may lie a little apart in time."""
-        return self.mismatch < MAX_CLOSE_MISMATCH and self.own_correlation >= MIN_OWN_CORRELATION
+        events_agree = self.correlation >= MIN_FRAME_CORRELATION and self.own_correlation >= MIN_OWN_CORRELATION
+        return events_agree and self.mismatch < MAX_CLOSE_MISMATCH
 
     @property
     def is_repost(self) -> bool:

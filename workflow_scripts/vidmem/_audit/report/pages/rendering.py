@@ -74,11 +74,20 @@ def render_page(parts: Mapping[str, Any], template: str = "report.html.j2") -> s
     return _with_visible_marks(page) + "\n"
 
 
+class _Environment(jinja2.Environment):
+    """Jinja takes an attribute for a missing key, so a model that is named `copy` or `items` would get a method of dict."""
+
+    def getitem(self, obj: Any, argument: Any) -> Any:
+        if isinstance(obj, dict) and not hasattr(obj, "__missing__") and argument not in obj:
+            return self.undefined(obj=obj, name=argument)
+        return super().getitem(obj, argument)
+
+
 @cache
 def _environment() -> jinja2.Environment:
     """The templates with their filters. A process compiles each only once, which takes longer than rendering it."""
     loader = jinja2.FileSystemLoader(PAGE)
-    environment = jinja2.Environment(
+    environment = _Environment(
         loader=loader, autoescape=True, trim_blocks=True, lstrip_blocks=True, undefined=jinja2.StrictUndefined
     )
     environment.filters |= {"percent": percent, "clock": clock}
