@@ -17,6 +17,8 @@ MAX_CAMERA_RESIDUAL = 1 / 3
 """The camera explains the change at a place if it leaves less than this fraction of its energy. Interpolation leaves some."""
 MIN_CAMERA_SHARE = 0.5
 """The camera moves if its motion explains this fraction of the energy of a video's changes."""
+BAR_HEIGHT = 0.2
+"""Fraction of the frame, at its top and at its bottom, that may stand still under a moving camera, as a score bar does."""
 MOVER_SIDE = 3
 """Side of the squares over which the energy of the remaining changes is averaged, to weigh them. A small figure fills one."""
 MOTION_CRITERIA = (cv2.TERM_CRITERIA_COUNT | cv2.TERM_CRITERIA_EPS, 15, 1e-3)
@@ -46,6 +48,21 @@ class OwnMovement(NamedTuple):
         return np.array([[local_mean(change**2, MOVER_SIDE) for change in changes] for changes in self])
 
 
+class _Fit(NamedTuple):
+    """What one motion of the camera makes of one change of both videos.
+
+    Attributes:
+        unexplained: the energy that neither this motion explains, nor standing still.
+        change: what remains of the change, float32 [2, h, w].
+        lead: the number of pixels that only this motion explains, minus the number that only standing still does; see
+            BAR_HEIGHT.
+    """
+
+    unexplained: float
+    change: np.ndarray
+    lead: int
+
+
 def own_movement(sample: FramePairs, source: FramePairs, inside: np.ndarray) -> OwnMovement | None:
     """The paired changes of two registered videos, without the motion of the camera that they share.
 
@@ -57,36 +74,44 @@ def own_movement(sample: FramePairs, source: FramePairs, inside: np.ndarray) -> 
         inside: the pixels that both videos have, bool [h, w]. Their detail is 0 elsewhere.
 
     Returns:
-        None unless the camera makes most of the change. Otherwise the fit has only followed a large subject.
+        None unless the camera makes most of the change, and more places follow it than stand still. Otherwise the fit has only
+        followed a large subject.
     """
     before, after = (np.stack(frames, axis=1) for frames in zip(sample, source))
     still = (before + after).mean(axis=(0, 1)) / 2
-    changes = np.stack([_own_change(earlier, later, still, inside) for earlier, later in zip(before, after)])
-    if np.square(changes).sum() >= (1 - MIN_CAMERA_SHARE) * np.square(after - before).sum():
+    fits = [_best_fit(earlier, later, still, inside) for earlier, later in zip(before, after)]
+    changes = np.stack([fit.change for fit in fits])
+    explains_most = np.square(changes).sum() < (1 - MIN_CAMERA_SHARE) * np.square(after - before).sum()
+    if not explains_most or sum(fit.lead for fit in fits) <= 0:
         return None
     return OwnMovement(changes[:, 0], changes[:, 1])
 
 
-def _own_change(earlier: np.ndarray, later: np.ndarray, still: np.ndarray, inside: np.ndarray) -> np.ndarray:
-    """One change of both videos, float32 [2, h, w] like their frames. `still` is their mean frame, float32 [h, w]."""
+def _best_fit(earlier: np.ndarray, later: np.ndarray, still: np.ndarray, inside: np.ndarray) -> _Fit:
+    """The fit to one change of both videos, whose frames are float32 [2, h, w]. `still` is their mean frame, float32 [h, w]."""
     first = earlier.mean(axis=0)
     second = later.mean(axis=0)
     # A bold score bar draws the fit to no motion, and a repeating pattern draws the shift to a wrong period.
     starts = sorted({(0, 0), _shift(first - still, second - still)})
-    candidates = [_without(_motion(first, second, inside, start), earlier, later, inside) for start in starts]
-    return min(candidates, key=lambda candidate: candidate[0])[1]
+    fits = [_fit(_motion(first, second, inside, start), earlier, later, inside) for start in starts]
+    return min(fits, key=lambda fit: fit.unexplained)
 
 
-def _without(motion: np.ndarray, earlier: np.ndarray, later: np.ndarray, inside: np.ndarray) -> tuple[float, np.ndarray]:
-    """The energy that one motion of the camera leaves unexplained, and the change of both videos without that motion."""
+def _fit(motion: np.ndarray, earlier: np.ndarray, later: np.ndarray, inside: np.ndarray) -> _Fit:
     plain = later - earlier
     residual = (later - np.stack([_moved(frame, motion, cv2.INTER_CUBIC) for frame in earlier])) * inside
     plain_energy = local_mean(np.square(plain).sum(axis=0), HALF_GRID_NEIGHBOURHOOD)
     residual_energy = local_mean(np.square(residual).sum(axis=0), HALF_GRID_NEIGHBOURHOOD)
     was_in_view = _moved(inside.astype(np.float32), motion, cv2.INTER_LINEAR) > 0.99
-    is_own = was_in_view & (residual_energy >= MAX_CAMERA_RESIDUAL * plain_energy)
-    unexplained = float(np.minimum(plain_energy, residual_energy).sum())
-    return unexplained, np.where(residual_energy < plain_energy, residual, plain) * is_own
+    follows_camera = was_in_view & (residual_energy < MAX_CAMERA_RESIDUAL * plain_energy)
+    stands_still = was_in_view & (plain_energy < MAX_CAMERA_RESIDUAL * residual_energy)
+    bar = int(BAR_HEIGHT * len(inside))
+    between_bars = slice(bar, len(inside) - bar)
+    return _Fit(
+        unexplained=float(np.minimum(plain_energy, residual_energy).sum()),
+        change=np.where(residual_energy < plain_energy, residual, plain) * (was_in_view & ~follows_camera),
+        lead=int(follows_camera[between_bars].sum()) - int(stands_still[between_bars].sum()),
+    )
 
 
 def _shift(earlier: np.ndarray, later: np.ndarray) -> tuple[int, int]:
