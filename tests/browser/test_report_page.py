@@ -1,5 +1,6 @@
 """The report page in a real browser: it opens from disk, plays, sorts, filters and prints."""
 
+import copy
 import io
 import re
 from dataclasses import replace
@@ -330,3 +331,11 @@ def test_a_print_has_all_rows_up_to_a_number_and_says_what_it_lacks(opened, tmp_
     long.emulate_media(media="print")
     assert long.locator("#table tbody tr").count() == 1000
     assert long.inner_text("#unprinted") == "3 further rows are not printed."
+
+
+def test_a_model_may_be_named_like_a_method_of_dict():
+    parts = copy.deepcopy(parts_of_page(3, data_address))
+    for by_model in (parts["verdict"]["models"], parts["models"], parts["findings"]["held_out"], parts["sheets"]):
+        by_model["copy"] = by_model["n"]
+    parts["counts"] = clips_of_models(parts["rows"], parts["verdict"])
+    assert render_page(parts).count("It takes no prompt") == 2

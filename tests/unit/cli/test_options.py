@@ -63,3 +63,7 @@ def test_nested_settings_get_the_types_of_their_keys(schema):
         "search": {"gpu": True}, "calibration": {"false_positive_rate": 0.001},
         "models": {"m": {"label": "2024", "size": [64, 96], "path": "007", "steps": "5"}},
     }  # fmt: skip
+
+
+def test_the_gate_takes_the_same_run_twice(tmp_path):
+    assert parse(["gate", str(tmp_path), str(tmp_path)]).command == "gate"
