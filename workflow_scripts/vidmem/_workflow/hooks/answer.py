@@ -119,7 +119,7 @@ def _audit_message(run: Run) -> str:
     root = relative(audit.root, run.invocation.start_folder)
     verdict = _stored_verdict(audit)
     but = ", but for figures that could not be drawn" if failed_figures(run) else ""
-    doubts = [f"\n{line}" for line in inversion_notes(run)]
+    doubts = [*inversion_notes(run)]
     why = nothing_compared(verdict, audit.prompted)
     if not _is_verbose():
         return "\n".join(["", *verdict["summary"], *doubts, *_next_steps(run, verdict)])
