@@ -127,7 +127,8 @@ def test_a_dry_run_plans_everything_without_the_data(bare, run, name):
     assert ("read_videos" in jobs) == (name in (*LARGE, *PARTS, "your-model"))
     root = f"results/{config['run']}"
     tables = ["table1_metric_validation", "table2_memorization", "table3_content_detection", "table4_motion_detection"]
-    frames = [(model.get("frames", 16), config["corpora"][model["corpus"]].get("frames", 16)) for model in models.values()]
+    of_videos = [model for model in models.values() if model.get("pipeline") != "StableDiffusionPipeline"]
+    frames = [(model.get("frames", 16), config["corpora"][model["corpus"]].get("frames", 16)) for model in of_videos]
     figures = ["fig3_image_panel", "fig5_gallery_model", "fig6_score_distributions"]
     figures += ["fig2_motion_panel"] if any(min(both) > 1 for both in frames) else []
     figures += ["fig1_gallery_text", "fig7_detection_roc", "fig8_magnitude_steps", "fig9_copies"] if prompted else []
