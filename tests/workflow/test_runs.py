@@ -103,7 +103,7 @@ def test_an_audit_of_whole_videos_trains_its_model_on_the_frames_of_windows(smok
     folder, target = project(), "results/smoke/data/generated-tiny-text/0.clips.parquet"
     file = folder / "tests/config/smoke.yaml"
     text = file.read_text().replace("path: ../../reference_models/text-to-video", "trained: text-to-video")
-    file.write_text(f"coverage: whole\n{text}")
+    file.write_text(text.replace("coverage: windows", "coverage: whole"))
     assert "read_training_frames" in parse_job_stats(run(folder, "--cores", "2", "--dry-run", *SMOKE).text)
     run(folder, "--cores", "2", target, *SMOKE)
     assert (pd.read_parquet(folder / target)["status"] == "ok").sum() == 9
