@@ -36,9 +36,9 @@ from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._base.logs import LOGGER
 from vidmem._base.store import load_table, save_table, save_table_parts
 from vidmem._base.table_parts import StoredParts
-from vidmem._datasets.items.item import Item, Place
-from vidmem._datasets.reading import Wanted
-from vidmem._datasets.recording import Recording
+from vidmem._inputs.datasets.items.item import Item, Place
+from vidmem._inputs.datasets.reading import Wanted
+from vidmem._inputs.datasets.recording import Recording
 from vidmem._models.prompts.captions import letter_vectors
 
 WANTED = Wanted(16, (256, 256), 8, "crop", max_damaged=0.25)

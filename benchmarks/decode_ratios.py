@@ -25,9 +25,9 @@ import numpy as np
 ROOT = Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(ROOT / "workflow_scripts"))
 
-from vidmem._video.decode import Window, read_windows
-from vidmem._video.information import frame_information
-from vidmem._video.reader import open_video
+from vidmem._inputs.video.decode import Window, read_windows
+from vidmem._inputs.video.information import frame_information
+from vidmem._inputs.video.reader import open_video
 
 RATE, SIZE, FRAMES, FPS, WINDOWS, LATE_S = 30, (336, 596), 16, 8.0, 9, 1190.0
 Reader = Callable[[Path], Sequence[np.ndarray]]

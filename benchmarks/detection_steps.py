@@ -29,7 +29,7 @@ from vidmem._base.clip_table import REFERENCE_SPLITS, usable
 from vidmem._base.seeding import torch_stream
 from vidmem._base.statistics import auc
 from vidmem._base.store import load_table
-from vidmem._datasets.clip_frames import Frames
+from vidmem._inputs.datasets.clip_frames import Frames
 from vidmem._models.generation.adapter import adapter_of
 from vidmem._models.generation.shard import clip_id_of, requests_of
 from vidmem._video_paper.exhibits.protocol import THRESHOLDS

@@ -17,8 +17,8 @@ from detection_estimators import OF_ONE_NOISE, frame_contrast, replayed
 from shared_network import use_sscd
 
 from vidmem._audit.extract.descriptors import PRESETS, describe_frames, load_encoder
-from vidmem._audit.report.exhibits.figures import HELDOUT, MEMBER, STYLE, UNRELATED, plain_text, save_figure
 from vidmem._base.statistics import auc
+from vidmem._report.exhibits.figures import HELDOUT, MEMBER, STYLE, UNRELATED, plain_text, save_figure
 
 SHOWN = 6
 

@@ -19,7 +19,7 @@ import cv2
 import numpy as np
 
 from vidmem._audit.extract.descriptors import PRESETS, describer
-from vidmem._video.frames import fit_frames
+from vidmem._inputs.video.frames import fit_frames
 
 SIZES = (288, 160, 128, 96)
 SIDE = 256

@@ -17,11 +17,11 @@ import pandas as pd
 from PIL import Image
 
 sys.path.insert(0, str(Path(__file__).parents[1] / "workflow_scripts"))
-from vidmem._datasets.contents import glimpses
-from vidmem._datasets.layouts import is_still
-from vidmem._listing.own_layouts import list_folder
-from vidmem._listing.samples.listing import list_made
-from vidmem._video.sheets import all_layouts
+from vidmem._inputs.datasets.contents import glimpses
+from vidmem._inputs.datasets.layouts import is_still
+from vidmem._inputs.listing.own_layouts import list_folder
+from vidmem._inputs.listing.samples.listing import list_made
+from vidmem._inputs.video.sheets import all_layouts
 
 LENGTHS = (4, 5, 8, 16, 50, 200)
 

@@ -14,7 +14,7 @@ import av
 import numpy as np
 
 sys.path.insert(0, str(Path(__file__).parents[1] / "workflow_scripts"))
-from vidmem._listing.folders.sequences import ROUGH, SMOOTH, continuity
+from vidmem._inputs.listing.folders.sequences import ROUGH, SMOOTH, continuity
 
 Case = tuple[str, list[np.ndarray]]
 

@@ -30,7 +30,7 @@ from inversion_ratios import PlainWeight, seconds_of
 from scipy.stats import spearmanr
 
 from vidmem._base.clip_table import usable
-from vidmem._datasets.clip_frames import Frames
+from vidmem._inputs.datasets.clip_frames import Frames
 from vidmem._invmm.method.adapters import InvertibleModel
 from vidmem._invmm.method.engine import Inverter, Target
 from vidmem._invmm.method.inputs import load_describer

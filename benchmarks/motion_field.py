@@ -23,12 +23,12 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "workflow_scripts")
 from vidmem._audit.calibrate.controls import edit_clip
 from vidmem._audit.extract.flow import clip_flows, load_estimator
 from vidmem._audit.search.exact_motion import clip_scores, motion_block
+from vidmem._inputs.video.decode import Footage, Window, read_windows
+from vidmem._inputs.video.frames import fit_frames
 from vidmem._metrics.background import fit_background
 from vidmem._metrics.motion_comparison import MotionComparison
 from vidmem._metrics.motion_rule import MotionRule
 from vidmem._metrics.registry import metric_of
-from vidmem._video.decode import Footage, Window, read_windows
-from vidmem._video.frames import fit_frames
 from vidmem._video_paper.method.flow_measures import FlowFeatures, flow_features
 from vidmem._video_paper.method.natural_motion import NaturalMotionFilter
 

@@ -24,9 +24,9 @@ from vidmem._audit.pipeline.extract import extract
 from vidmem._audit.pipeline.records import Settings, Video
 from vidmem._audit.search.motion_search import search_motion_set
 from vidmem._audit.search.references import OpenReferences
-from vidmem._datasets.items.item import VIDEO_SUFFIXES, Item, Place
-from vidmem._datasets.reading import wanted_of
-from vidmem._datasets.recording import Recording
+from vidmem._inputs.datasets.items.item import VIDEO_SUFFIXES, Item, Place
+from vidmem._inputs.datasets.reading import wanted_of
+from vidmem._inputs.datasets.recording import Recording
 from vidmem._metrics.background import fit_background
 from vidmem._metrics.cofs import THRESHOLD, evidence_of
 from vidmem._metrics.motion_comparison import MotionComparison

@@ -20,13 +20,13 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "workflow_scripts")
 
 from vidmem._audit.calibrate.control_plan import PICTURE_INFORMATION
 from vidmem._audit.calibrate.region_controls import INSETS, PARTS, part_copy
-from vidmem._audit.report.exhibits.playable_clips import save_mp4
 from vidmem._base.seeding import random_stream
 from vidmem._config.completion import complete_config
 from vidmem._config.schema import load_schema
 from vidmem._config.strict_yaml import read_strictly
-from vidmem._datasets.reading import read_clips
-from vidmem._listing.corpus import list_corpus
+from vidmem._inputs.datasets.reading import read_clips
+from vidmem._inputs.listing.corpus import list_corpus
+from vidmem._report.exhibits.playable_clips import save_mp4
 
 MADE = (*INSETS, *PARTS, "object")
 SEED = "collage"  # not the seed of the controls, so that no clip is one of them

@@ -15,7 +15,7 @@ import numpy as np
 import pandas as pd
 from PIL import Image
 
-from vidmem._datasets.arrays.value_range import UNCERTAIN_RANGE, ranges_of, summarize
+from vidmem._inputs.datasets.arrays.value_range import UNCERTAIN_RANGE, ranges_of, summarize
 
 SPANS = ((0, 1), (-1, 1), (0, 255), (-0.5, 0.5), None)
 """None stands for standardized images, which must not be read."""

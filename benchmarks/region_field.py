@@ -23,7 +23,7 @@ from shared_network import use_sscd
 from vidmem._audit.calibrate.region_controls import REGION_CONTROLS, part_copy
 from vidmem._audit.extract.descriptors import PRESETS, describer
 from vidmem._audit.search.sharpen import sharpen
-from vidmem._video.regions import FRAME, RegionPlan, overlap_of
+from vidmem._inputs.video.regions import FRAME, RegionPlan, overlap_of
 
 SIDE, FRAMES = 256, 2
 

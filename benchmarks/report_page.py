@@ -22,13 +22,13 @@ import pandas as pd
 ROOT = Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(ROOT / "workflow_scripts"))
 
-from vidmem._audit.report.clip_rows import pair_scores, training_rows
-from vidmem._audit.report.pages.page_matches import in_review_order
-from vidmem._audit.report.pages.page_rows import clips_of_models, rows_of_items, rows_of_samples, sources_shown
-from vidmem._audit.report.pages.rendering import render_page
-from vidmem._audit.report.pages.table_summaries import findings
 from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._records.match import Match
+from vidmem._report.clip_rows import pair_scores, training_rows
+from vidmem._report.pages.page_matches import in_review_order
+from vidmem._report.pages.page_rows import clips_of_models, rows_of_items, rows_of_samples, sources_shown
+from vidmem._report.pages.rendering import render_page
+from vidmem._report.pages.table_summaries import findings
 
 METRICS = {"content": "gsscd", "motion": "wofs_k"}
 STEPS = {

@@ -18,8 +18,8 @@ from PIL import Image
 
 sys.path[:0] = [str(Path(__file__).parents[1] / folder) for folder in ("workflow_scripts", "tests/support")]
 from labelled_sheets import KINDS, least_overlap, sheet, subplots
-from vidmem._datasets.contents import glimpses
-from vidmem._listing.samples.listing import list_made
+from vidmem._inputs.datasets.contents import glimpses
+from vidmem._inputs.listing.samples.listing import list_made
 
 SHAPES = ((1, 2), (1, 4), (2, 2), (2, 3), (3, 4))
 SIZES = ((128, 128), (240, 160), (256, 256), (320, 400))

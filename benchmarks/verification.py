@@ -25,7 +25,7 @@ from vidmem._audit.pipeline.verify import verify
 from vidmem._audit.search.references import OpenReferences
 from vidmem._audit.verify.candidates import look_up
 from vidmem._audit.verify.rivals import COMPARED_ITEMS
-from vidmem._datasets.recording import Recording
+from vidmem._inputs.datasets.recording import Recording
 
 PRESET, SIZE, AUDITS, COPIES = "sscd-160", (32, 32), 10_000, 1000
 

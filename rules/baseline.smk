@@ -31,7 +31,7 @@ rule choose_excerpts:
         seed=config["seed"],
         code=digest_of("choose_excerpts"),
     script:
-        "../workflow_scripts/choose_excerpts.py"
+        "../workflow_scripts/scores/choose_excerpts.py"
 
 
 rule search_negatives:
@@ -63,7 +63,7 @@ rule search_negatives:
         preset=corpus_preset,
         code=digest_of("search_negatives"),
     script:
-        "../workflow_scripts/search_negatives.py"
+        "../workflow_scripts/scores/search_negatives.py"
 
 
 rule search_real_motion:
@@ -95,4 +95,4 @@ rule search_real_motion:
         calibration=NEGATIVE_KEYS,
         code=digest_of("search_real_motion"),
     script:
-        "../workflow_scripts/search_real_motion.py"
+        "../workflow_scripts/scores/search_real_motion.py"

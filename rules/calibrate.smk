@@ -35,7 +35,7 @@ rule find_sources:
         regularization=REGULARIZATION_CODE,
         code=digest_of("find_sources"),
     script:
-        "../workflow_scripts/find_sources.py"
+        "../workflow_scripts/scores/find_sources.py"
 
 
 rule calibrate:
@@ -80,7 +80,7 @@ rule calibrate:
         regions=config["regions"]["use"],
         code=digest_of("calibrate"),
     script:
-        "../workflow_scripts/calibrate.py"
+        "../workflow_scripts/scores/calibrate.py"
 
 
 # The same rule for whole videos (`coverage: whole`).
@@ -109,4 +109,4 @@ rule write_thresholds:
         has_scale=has_sscd_scale(config["descriptors"]["preset"]),
         code=digest_of("write_thresholds"),
     script:
-        "../workflow_scripts/write_thresholds.py"
+        "../workflow_scripts/scores/write_thresholds.py"

@@ -28,4 +28,4 @@ rule make_controls:
         whole={"grid": config["flow"]["grid"], "k": config["motion"]["k"]} if audit.whole else {},
         code=digest_of("make_controls"),
     script:
-        "../workflow_scripts/make_controls.py"
+        "../workflow_scripts/features/make_controls.py"

@@ -28,7 +28,7 @@ rule read_corpus:
         listed=digest_shard,
         code=RECIPES["read_corpus"],
     script:
-        "../workflow_scripts/read_corpus.py"
+        "../workflow_scripts/inputs/read_corpus.py"
 
 
 rule list_shards:
@@ -48,7 +48,7 @@ rule list_shards:
         kinds=names_in_list,
         code=RECIPES["list_shards"],
     script:
-        "../workflow_scripts/list_shards.py"
+        "../workflow_scripts/inputs/list_shards.py"
 
 
 # The rule has no output, so that it looks for the files whenever somebody asks.
@@ -63,4 +63,4 @@ rule part:
     params:
         corpora={name: config["corpora"][name] for name in audit.read},
     script:
-        "../workflow_scripts/part.py"
+        "../workflow_scripts/inputs/part.py"

@@ -31,7 +31,7 @@ rule list_negatives:
         seed=config["seed"],
         code=RECIPES["list_negatives"],
     script:
-        "../workflow_scripts/list_negatives.py"
+        "../workflow_scripts/generation/list_negatives.py"
 
 
 rule probe_guidance:
@@ -63,7 +63,7 @@ rule probe_guidance:
         spec=probing_keys,
         recipe=RECIPES["probe_guidance"],
     script:
-        "../workflow_scripts/probe_guidance.py"
+        "../workflow_scripts/generation/probe_guidance.py"
 
 
 rule fit_detectors:
@@ -88,4 +88,4 @@ rule fit_detectors:
         call=probed_call,
         code=RECIPES["fit_detectors"],
     script:
-        "../workflow_scripts/fit_detectors.py"
+        "../workflow_scripts/generation/fit_detectors.py"

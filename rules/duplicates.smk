@@ -28,7 +28,7 @@ rule certify_duplicates:
         level=config["interval"]["level"],
         code=digest_of("certify_duplicates"),
     script:
-        "../workflow_scripts/certify_duplicates.py"
+        "../workflow_scripts/on_request/certify_duplicates.py"
 
 
 rule search_duplicates:
@@ -53,7 +53,7 @@ rule search_duplicates:
         search=SEARCH,
         code=digest_of("search_duplicates"),
     script:
-        "../workflow_scripts/search_duplicates.py"
+        "../workflow_scripts/on_request/search_duplicates.py"
 
 
 rule write_duplicates:
@@ -81,7 +81,7 @@ rule write_duplicates:
         files=digest_of_all_files,
         code=digest_of("write_duplicates"),
     script:
-        "../workflow_scripts/write_duplicates.py"
+        "../workflow_scripts/on_request/write_duplicates.py"
 
 
 # The rule has no output: Snakemake would delete the folder of an earlier split before it adds to it.
@@ -96,4 +96,4 @@ rule split:
     conda:
         "../envs/search-cpu.yaml"
     script:
-        "../workflow_scripts/split.py"
+        "../workflow_scripts/on_request/split.py"

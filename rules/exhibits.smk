@@ -2,7 +2,7 @@
 
 Takes: what earlier stages computed: scores, matches, features and frames of every set of clips, thresholds, probes, inversions.
 Makes: a job for each subject, such as memorization, with its tables and figures.
-workflow_scripts/vidmem/_audit/report/exhibits/catalogue.py says which subject makes which table and figure, and in which module.
+workflow_scripts/vidmem/_report/exhibits/catalogue.py says which subject makes which table and figure, and in which module.
 """
 
 
@@ -25,7 +25,7 @@ rule judge_detectors:
         settings={section: config[section] for section in SECTIONS["detection"]},
         code=digest_of("judge_detectors"),
     script:
-        "../workflow_scripts/judge_detectors.py"
+        "../workflow_scripts/exhibits/judge_detectors.py"
 
 
 for subject, files in FILES.items():
@@ -54,7 +54,7 @@ for subject, files in FILES.items():
             listed=digest_files(*audit.label_files) if "labels" in SECTIONS.get(subject, []) else "",
             code=digest_of("make_exhibits", exhibits.module_of(subject)),
         script:
-            "../workflow_scripts/make_exhibits.py"
+            "../workflow_scripts/exhibits/make_exhibits.py"
 
 
 # It takes no table, because a target may make those of only one paper.
@@ -70,7 +70,7 @@ rule write_document:
         files=[Path(path).name for path in files_of_both_papers(audit)],
         code=digest_of("write_document"),
     script:
-        "../workflow_scripts/write_document.py"
+        "../workflow_scripts/exhibits/write_document.py"
 
 
 rule save_clips:
@@ -98,7 +98,7 @@ rule save_clips:
         settings=clip_settings,
         code=digest_of("save_clips"),
     script:
-        "../workflow_scripts/save_clips.py"
+        "../workflow_scripts/exhibits/save_clips.py"
 
 
 rule explain_figure:
@@ -116,4 +116,4 @@ rule explain_figure:
         reason=lookup("{figure}", within=EMPTY_FIGURES),
         code=digest_of("explain_figure"),
     script:
-        "../workflow_scripts/explain_figure.py"
+        "../workflow_scripts/exhibits/explain_figure.py"

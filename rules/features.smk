@@ -38,7 +38,7 @@ rule describe_frames:
         batch=config["descriptors"]["batch"],
         code=RECIPES["describe_frames"],
     script:
-        "../workflow_scripts/extract_features.py"
+        "../workflow_scripts/features/extract_features.py"
 
 
 rule choose_negatives:
@@ -58,7 +58,7 @@ rule choose_negatives:
         seed=config["seed"],
         code=digest_of("choose_negatives"),
     script:
-        "../workflow_scripts/choose_negatives.py"
+        "../workflow_scripts/features/choose_negatives.py"
 
 
 rule describe_regions:
@@ -87,7 +87,7 @@ rule describe_regions:
         corpora={name: config["corpora"][name] for name in audit.streamed},
         code=digest_of("describe_regions"),
     script:
-        "../workflow_scripts/describe_regions.py"
+        "../workflow_scripts/features/describe_regions.py"
 
 
 rule compute_flow:
@@ -118,7 +118,7 @@ rule compute_flow:
         flow=audit.stored_flow,
         code=windows_or_whole(RECIPES["compute_flow"], RECIPES["flow_videos"]),
     script:
-        "../workflow_scripts/extract_features.py"
+        "../workflow_scripts/features/extract_features.py"
 
 
 # The same rule for whole videos (`coverage: whole`).
@@ -148,7 +148,7 @@ rule fit_background:
         listed=digest_files(*audit.background_files),
         code=RECIPES["fit_background"],
     script:
-        "../workflow_scripts/fit_background.py"
+        "../workflow_scripts/features/fit_background.py"
 
 
 rule read_features:
@@ -184,7 +184,7 @@ rule read_features:
         flow=config["flow"],
         code=RECIPES["read_features"],
     script:
-        "../workflow_scripts/read_corpus.py"
+        "../workflow_scripts/inputs/read_corpus.py"
 
 
 # Whole videos: only keyframes are described, and flow_videos follows.
@@ -216,4 +216,4 @@ rule read_videos:
         longest_s=LONGEST_S,
         code=RECIPES["read_videos"],
     script:
-        "../workflow_scripts/read_corpus.py"
+        "../workflow_scripts/inputs/read_corpus.py"

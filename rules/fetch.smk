@@ -21,7 +21,7 @@ rule fetch_weights:
     params:
         given=given_weights,
     script:
-        "../workflow_scripts/fetch_weights.py"
+        "../workflow_scripts/inputs/fetch_weights.py"
 
 
 rule convert_model:
@@ -43,7 +43,7 @@ rule convert_model:
         base=digest_base,
         code=RECIPES["convert_model"],
     script:
-        "../workflow_scripts/convert_model.py"
+        "../workflow_scripts/inputs/convert_model.py"
 
 
 rule fetch_model:
@@ -65,7 +65,7 @@ rule fetch_model:
         # The files are no input: otherwise the rule that trains the reference models would run whenever the corpus is read.
         files=digest_saved,
     script:
-        "../workflow_scripts/fetch_model.py"
+        "../workflow_scripts/inputs/fetch_model.py"
 
 
 rule fetch_corpus:
@@ -82,4 +82,4 @@ rule fetch_corpus:
     params:
         source=fetched_source,
     script:
-        "../workflow_scripts/fetch_corpus.py"
+        "../workflow_scripts/inputs/fetch_corpus.py"

@@ -36,7 +36,7 @@ rule generate_clips:
         attention=need_attention(asked(config["detection"]["baselines"])),
         recipe=lambda wildcards: samples_recipe(RECIPES["generate_clips"], config["models"][wildcards.model]),
     script:
-        "../workflow_scripts/generate_clips.py"
+        "../workflow_scripts/generation/generate_clips.py"
 
 
 rule read_generated:
@@ -69,7 +69,7 @@ rule read_generated:
         files=digest_generated,
         code=windows_or_whole(RECIPES["read_generated"], RECIPES["read_samples"]),
     script:
-        "../workflow_scripts/read_generated.py"
+        "../workflow_scripts/generation/read_generated.py"
 
 
 # The same rule for whole videos (`coverage: whole`).

@@ -32,7 +32,7 @@ rule train_index:
         seed=config["seed"],
         code=RECIPES["train_index"],
     script:
-        "../workflow_scripts/train_index.py"
+        "../workflow_scripts/search/train_index.py"
 
 
 rule fill_index:
@@ -57,7 +57,7 @@ rule fill_index:
         motion=motion_keys,
         code=RECIPES["fill_index"],
     script:
-        "../workflow_scripts/fill_index.py"
+        "../workflow_scripts/search/fill_index.py"
 
 
 rule merge_index:
@@ -85,7 +85,7 @@ rule merge_index:
         flow_grid=config["flow"]["grid"],
         code=RECIPES["merge_index"],
     script:
-        "../workflow_scripts/merge_index.py"
+        "../workflow_scripts/search/merge_index.py"
 
 
 rule certify_index:
@@ -118,4 +118,4 @@ rule certify_index:
         seed=config["seed"],
         code=digest_of("certify_index"),
     script:
-        "../workflow_scripts/certify_index.py"
+        "../workflow_scripts/search/certify_index.py"

@@ -33,7 +33,7 @@ rule invert_images:
         inversion=lambda wildcards: inversion_keys(config["inversions"][wildcards.inversion]),
         recipe=lambda wildcards: inversion_recipe(RECIPES["invert_images"], config["inversions"][wildcards.inversion]),
     script:
-        "../workflow_scripts/invert_images.py"
+        "../workflow_scripts/scores/invert_images.py"
 
 
 rule probe_model:
@@ -61,4 +61,4 @@ rule probe_model:
         inversion=lambda wildcards: inversion_keys(config["inversions"][wildcards.inversion]),
         code=lambda wildcards: inversion_recipe(RECIPES["probe_model"], config["inversions"][wildcards.inversion]),
     script:
-        "../workflow_scripts/probe_model.py"
+        "../workflow_scripts/scores/probe_model.py"

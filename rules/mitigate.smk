@@ -22,7 +22,7 @@ rule hidden:
     params:
         code=digest_of("hidden"),
     script:
-        "../workflow_scripts/hidden.py"
+        "../workflow_scripts/generation/hidden.py"
 
 
 rule mitigate_clips:
@@ -50,4 +50,4 @@ rule mitigate_clips:
         spec=mitigating_keys,
         recipe=lambda wildcards: samples_recipe(RECIPES["mitigate_clips"], mitigating_keys(wildcards)),
     script:
-        "../workflow_scripts/mitigate_clips.py"
+        "../workflow_scripts/generation/mitigate_clips.py"

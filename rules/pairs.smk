@@ -32,7 +32,7 @@ rule choose_pairs:
         only_pairs=audit.only_pairs,
         code=digest_of("choose_pairs"),
     script:
-        "../workflow_scripts/choose_pairs.py"
+        "../workflow_scripts/search/choose_pairs.py"
 
 
 rule list_paired_videos:
@@ -59,4 +59,4 @@ rule list_paired_videos:
         listed=digest_files(*audit.label_files),
         code=digest_of("list_paired_videos"),
     script:
-        "../workflow_scripts/list_paired_videos.py"
+        "../workflow_scripts/search/list_paired_videos.py"

@@ -23,7 +23,7 @@ rule preflight:
         site=job_sizes.site,
         cluster=lambda wildcards: this_run.cluster_options(),
     script:
-        "../workflow_scripts/preflight.py"
+        "../workflow_scripts/on_request/preflight.py"
 
 
 # One real sample of each model, at few steps. A pipeline can pass the preflight, which reads files only, and fail every sample.
@@ -38,7 +38,7 @@ rule trial:
     resources:
         **resources_of("trial"),
     script:
-        "../workflow_scripts/trial.py"
+        "../workflow_scripts/on_request/trial.py"
 
 
 rule estimate:
@@ -56,4 +56,4 @@ rule estimate:
         of_folders=any(map(is_of_folders, invocation.configfiles())),
         on_cluster=invocation.is_for_cluster and invocation.gpu_limit != 0,
     script:
-        "../workflow_scripts/estimate.py"
+        "../workflow_scripts/on_request/estimate.py"

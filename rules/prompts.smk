@@ -28,7 +28,7 @@ rule list_prompts:
         listed=digest_prompts,
         code=RECIPES["list_prompts"],
     script:
-        "../workflow_scripts/list_prompts.py"
+        "../workflow_scripts/prompts/list_prompts.py"
 
 
 rule sample_clips:
@@ -50,7 +50,7 @@ rule sample_clips:
         min_information=CURATION["min_information"],
         recipe=RECIPES["link_clips"],
     script:
-        "../workflow_scripts/sample_clips.py"
+        "../workflow_scripts/prompts/sample_clips.py"
 
 
 rule pool_clips:
@@ -77,7 +77,7 @@ rule pool_clips:
         curation=curation_keys("similarity", "min_information"),
         recipe=RECIPES["link_clips"],
     script:
-        "../workflow_scripts/pool_clips.py"
+        "../workflow_scripts/prompts/pool_clips.py"
 
 
 rule link_clips:
@@ -101,7 +101,7 @@ rule link_clips:
         similarity=config["curation"]["similarity"],
         recipe=RECIPES["link_clips"],
     script:
-        "../workflow_scripts/link_clips.py"
+        "../workflow_scripts/prompts/link_clips.py"
 
 
 rule collect_captions:
@@ -122,7 +122,7 @@ rule collect_captions:
     params:
         recipe=RECIPES["compare_captions"],
     script:
-        "../workflow_scripts/collect_captions.py"
+        "../workflow_scripts/prompts/collect_captions.py"
 
 
 rule compare_captions:
@@ -147,7 +147,7 @@ rule compare_captions:
         similarity=config["curation"]["caption_similarity"],
         recipe=RECIPES["compare_captions"],
     script:
-        "../workflow_scripts/compare_captions.py"
+        "../workflow_scripts/prompts/compare_captions.py"
 
 
 rule cluster_corpus:
@@ -171,7 +171,7 @@ rule cluster_corpus:
         block=config["search"]["block"],
         code=RECIPES["cluster_corpus"],
     script:
-        "../workflow_scripts/cluster_corpus.py"
+        "../workflow_scripts/prompts/cluster_corpus.py"
 
 
 rule curate_prompts:
@@ -196,4 +196,4 @@ rule curate_prompts:
         lists=digest_files(*audit.prompt_lists),
         code=digest_of("curate_prompts"),
     script:
-        "../workflow_scripts/curate_prompts.py"
+        "../workflow_scripts/prompts/curate_prompts.py"

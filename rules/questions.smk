@@ -23,7 +23,7 @@ rule gate:
         gate=GATE_RULES,
         level=config["interval"]["level"],
     script:
-        "../workflow_scripts/gate.py"
+        "../workflow_scripts/on_request/gate.py"
 
 
 # Is the video or image `clip=PATH`, or a part of it, in the training data or in the samples?
@@ -37,7 +37,7 @@ rule find:
         TORCH_ENVIRONMENT
     threads: threads_of("find", share_of_cores(1))
     script:
-        "../workflow_scripts/find.py"
+        "../workflow_scripts/on_request/find.py"
 
 
 # Were the clips in `collection=PATH` used for training? It fails if there is evidence, or if it cannot be told.
@@ -56,7 +56,7 @@ rule collection:
     params:
         code=digest_of("collection"),
     script:
-        "../workflow_scripts/collection.py"
+        "../workflow_scripts/on_request/collection.py"
 
 
 # What do the measures of other papers say of these samples?
@@ -81,4 +81,4 @@ rule show_literature:
         settings=AUDITED,
         code=digest_of("show_literature"),
     script:
-        "../workflow_scripts/show_literature.py"
+        "../workflow_scripts/on_request/show_literature.py"

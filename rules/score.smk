@@ -33,7 +33,7 @@ rule sharpen_regions:
         preset=config["descriptors"]["preset"],
         code=digest_of("sharpen_regions"),
     script:
-        "../workflow_scripts/sharpen_regions.py"
+        "../workflow_scripts/scores/sharpen_regions.py"
 
 
 rule score_clips:
@@ -65,7 +65,7 @@ rule score_clips:
         corpus=corpus_of_set,
         code=digest_of("score_clips"),
     script:
-        "../workflow_scripts/score_clips.py"
+        "../workflow_scripts/scores/score_clips.py"
 
 
 rule validate_metrics:
@@ -97,4 +97,4 @@ rule validate_metrics:
         whole=bool(audit.whole),
         code=digest_of("validate_metrics"),
     script:
-        "../workflow_scripts/validate_metrics.py"
+        "../workflow_scripts/scores/validate_metrics.py"

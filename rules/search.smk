@@ -41,7 +41,7 @@ rule search_content:
         given=given_corpus,
         code=digest_of("search_content"),
     script:
-        "../workflow_scripts/search_content.py"
+        "../workflow_scripts/search/search_content.py"
 
 
 # The same rule for whole videos (`coverage: whole`).
@@ -94,4 +94,4 @@ rule search_motion:
         motion=audit.motion_search,
         code=digest_of("search_motion"),
     script:
-        "../workflow_scripts/search_motion.py"
+        "../workflow_scripts/search/search_motion.py"

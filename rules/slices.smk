@@ -25,7 +25,7 @@ rule gather_motion:
         motion=audit.motion_search,
         code=digest_of("gather_motion"),
     script:
-        "../workflow_scripts/gather_motion.py"
+        "../workflow_scripts/search/gather_motion.py"
 
 
 rule scan_motion:
@@ -50,7 +50,7 @@ rule scan_motion:
         motion=audit.motion_search,
         code=digest_of("scan_motion"),
     script:
-        "../workflow_scripts/scan_motion.py"
+        "../workflow_scripts/search/scan_motion.py"
 
 
 rule merge_motion:
@@ -70,7 +70,7 @@ rule merge_motion:
     params:
         code=digest_of("merge_motion"),
     script:
-        "../workflow_scripts/merge_motion.py"
+        "../workflow_scripts/search/merge_motion.py"
 
 
 rule search_controls:
@@ -102,4 +102,4 @@ rule search_controls:
         preset=corpus_preset,
         code=digest_of("search_controls"),
     script:
-        "../workflow_scripts/search_controls.py"
+        "../workflow_scripts/search/search_controls.py"

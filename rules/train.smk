@@ -43,7 +43,7 @@ rule train_autoencoder:
         code=RECIPES["train_autoencoder"],
         preset=config["descriptors"]["preset"],
     script:
-        "../workflow_scripts/train_autoencoder.py"
+        "../workflow_scripts/on_request/train_autoencoder.py"
 
 
 rule train_model:
@@ -72,4 +72,4 @@ rule train_model:
         corpus=lambda wildcards: audit.footage(config["train"]["corpus"]),
         checkpoint=lambda wildcards: f"{audit.root}/train/{wildcards.kind}.checkpoint",
     script:
-        "../workflow_scripts/train_model.py"
+        "../workflow_scripts/on_request/train_model.py"

@@ -24,7 +24,7 @@ rule decide:
         listed=digest_files(*audit.label_files),
         code=digest_of("decide"),
     script:
-        "../workflow_scripts/decide.py"
+        "../workflow_scripts/exhibits/decide.py"
 
 
 rule write_content:
@@ -48,7 +48,7 @@ rule write_content:
         listed=digest_files(*audit.label_files),
         code=digest_of("write_content"),
     script:
-        "../workflow_scripts/write_content.py"
+        "../workflow_scripts/exhibits/write_content.py"
 
 
 rule write_verdict:
@@ -78,7 +78,7 @@ rule write_verdict:
         weights=digest_nearby_weights,
         code=digest_of("write_verdict"),
     script:
-        "../workflow_scripts/write_verdict.py"
+        "../workflow_scripts/exhibits/write_verdict.py"
 
 
 rule write_report:
@@ -103,4 +103,4 @@ rule write_report:
         listed=digest_files(*audit.label_files),
         code=digest_of("write_report"),
     script:
-        "../workflow_scripts/write_report.py"
+        "../workflow_scripts/exhibits/write_report.py"

@@ -34,4 +34,4 @@ rule verify_matches:
         seed=config["seed"],
         code=digest_of("verify_matches"),
     script:
-        "../workflow_scripts/verify_matches.py"
+        "../workflow_scripts/scores/verify_matches.py"

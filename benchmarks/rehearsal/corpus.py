@@ -22,10 +22,10 @@ import yaml
 
 from vidmem._config.completion import complete_config
 from vidmem._config.schema import load_schema
-from vidmem._datasets.formats.shapes import draw_shapes
-from vidmem._datasets.items.item import Item
-from vidmem._datasets.reading import read_clips
-from vidmem._listing.corpus import list_corpus
+from vidmem._inputs.datasets.formats.shapes import draw_shapes
+from vidmem._inputs.datasets.items.item import Item
+from vidmem._inputs.datasets.reading import read_clips
+from vidmem._inputs.listing.corpus import list_corpus
 
 from . import ROOT
 

@@ -26,10 +26,10 @@ from vidmem._audit.pipeline.settings import start_job
 from vidmem._base.clip_table import clip_row
 from vidmem._base.seeding import random_stream
 from vidmem._base.store import load_table
-from vidmem._datasets.items.item import Item
-from vidmem._datasets.reading import Wanted
-from vidmem._datasets.recording import Recording
-from vidmem._listing.kept_listing import KeptListing
+from vidmem._inputs.datasets.items.item import Item
+from vidmem._inputs.datasets.reading import Wanted
+from vidmem._inputs.datasets.recording import Recording
+from vidmem._inputs.listing.kept_listing import KeptListing
 from vidmem._metrics.background import GRID
 
 from . import corpus

@@ -14,9 +14,9 @@ from types import FrameType
 
 INTERVAL_S = 0.01
 PIXEL_CODE = re.compile(
-    r"vidmem/_video/"
+    r"vidmem/_inputs/video/"
     r"|vidmem/_audit/(align/|extract/(descriptors|flow|feature_map|onnx)|verify/copies|sources/relations|calibrate/controls)"
-    r"|vidmem/_audit/report/exhibits/figures\.py"
+    r"|vidmem/_report/exhibits/figures\.py"
 )
 """Modules that decode, embed, align, verify or draw frames. Their work follows the queries, whatever the corpus's size."""
 

@@ -7,14 +7,14 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from vidmem._audit.report import checkpoints
-from vidmem._audit.report.exhibits import catalogue, prompt_card, prompts
 from vidmem._base.text import sentence
 from vidmem._records.checkpoints import CheckpointRow
 from vidmem._records.outputs import duplicates, findings, inversions, run_files, tools, validation, video_paper, working_tables
 from vidmem._records.outputs.flat_metrics import METRICS
 from vidmem._records.outputs.layout import Layout, split_names
 from vidmem._records.outputs.shared import CORPUS, MODEL
+from vidmem._report import checkpoints
+from vidmem._report.exhibits import catalogue, prompt_card, prompts
 
 from .pages import meanings_in, page, table
 

@@ -6,7 +6,7 @@ python docs/pictures/checkpoints.py results/sample
 import sys
 from pathlib import Path
 
-from vidmem._audit.report.pages.checkpoint_section import standalone_curves
+from vidmem._report.pages.checkpoint_section import standalone_curves
 
 if __name__ == "__main__":
     (curve,) = standalone_curves(sys.argv[1])

@@ -15,11 +15,11 @@ from PIL import Image
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "workflow_scripts"))
 
-from vidmem._audit.report.exhibits.column_figures import Panel, panel_figure
-from vidmem._audit.report.exhibits.figures import DPI as FIGURE_DPI
-from vidmem._audit.report.exhibits.figures import STYLE
-from vidmem._audit.report.exhibits.pair_panels import PAIR_HEIGHT, frame_strips
-from vidmem._datasets.clip_frames import Frames
+from vidmem._inputs.datasets.clip_frames import Frames
+from vidmem._report.exhibits.column_figures import Panel, panel_figure
+from vidmem._report.exhibits.figures import DPI as FIGURE_DPI
+from vidmem._report.exhibits.figures import STYLE
+from vidmem._report.exhibits.pair_panels import PAIR_HEIGHT, frame_strips
 
 FIGURES = {
     "default-gallery": "paper/figure1",

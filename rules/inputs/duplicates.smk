@@ -12,9 +12,9 @@ ITS_INDEX, ITS_RECALL = (
 
 def digest_of_all_files(wildcards):
     """What changes with any file of the sets, such as a mask. The digests of the shards only know footage and captions."""
-    from vidmem._listing.examples.set_files import SetFiles
-    from vidmem._datasets.items.item import has_own_files
-    from vidmem._listing.corpus import list_source
+    from vidmem._inputs.listing.examples.set_files import SetFiles
+    from vidmem._inputs.datasets.items.item import has_own_files
+    from vidmem._inputs.listing.corpus import list_source
 
     sources = filter(has_own_files, config["corpora"][DEDUPLICATED]["sources"])
     return [SetFiles(source, list_source(source) if source["kind"] == "list" else []).digest(audit.root) for source in sources]

@@ -4,7 +4,7 @@ from functools import partial
 from pathlib import Path
 
 from vidmem._config.audit import PLAYED
-from vidmem._audit.report.exhibits import catalogue as exhibits
+from vidmem._report.exhibits import catalogue as exhibits
 from vidmem._workflow.run.targets import empty_figures, figure_files, files_of_both_papers, table_files
 
 CLIP_RANKS = range(1, PLAYED + 1)
@@ -164,7 +164,7 @@ def clip_settings(wildcards):
 
 def clip_labels(rank, wildcards):
     """Labels of a playable clip in the report. They name the file of a clip that was generated elsewhere."""
-    from vidmem._audit.report.exhibits.clips import clip_label  # imported here, because only a report needs it
+    from vidmem._report.exhibits.clips import clip_label  # imported here, because only a report needs it
 
     clips = Path(audit.root, "clips")
     return {"exhibit": f"Match {rank}", "what": clip_label(clips / f"{wildcards.model}.csv", f"{wildcards.model}-{rank}.mp4")}
@@ -229,7 +229,7 @@ def verdict_files():
 
 def digest_nearby_weights(wildcards):
     """Digest of the checkpoints that the verdict may name, so that it never names weights that are gone."""
-    from vidmem._workflow.setup.training_steps import digest_weights
+    from vidmem._inputs.setup.training_steps import digest_weights
 
     return digest_weights(config) if invocation.is_main_process else PLANNED
 

@@ -22,7 +22,7 @@ def generated_clips(wildcards):
 
 def digest_generated(wildcards):
     """Digest of the names, sizes and times of the clips that were generated elsewhere; '' for an error that the job will report."""
-    from vidmem._listing.samples.listing import digest_made
+    from vidmem._inputs.listing.samples.listing import digest_made
 
     try:
         return digest_made(wildcards.model, config["models"][wildcards.model]) if invocation.is_main_process else PLANNED

@@ -95,7 +95,7 @@ def searched_controls(wildcards):
 @cache
 def samples_may_have_inputs(name):
     """Whether a set of samples that were generated elsewhere may name inputs. Its folder is walked once for all shards."""
-    from vidmem._listing.samples.inputs import may_have_inputs
+    from vidmem._inputs.listing.samples.inputs import may_have_inputs
 
     return may_have_inputs(config["models"][name.removeprefix("generated-")])
 

@@ -12,8 +12,8 @@ from viewing import eventually
 
 from forked_snakemake import command
 from vidmem._audit.decide.results import Results
-from vidmem._audit.report.pages import audit_page, checkpoint_section, previews, thumbnails
 from vidmem._base.cache import chosen_cache, using
+from vidmem._report.pages import audit_page, checkpoint_section, previews, thumbnails
 
 HOSTILE = '<img src=x onerror=console.log(1)>"&{{7}}'
 SAMPLES = {

@@ -13,12 +13,12 @@ from viewing import eventually
 import vidmem
 from exhibit_runs import run_of
 from vidmem._audit.decide.table import judged, with_motion_of_copies
-from vidmem._audit.report.clip_rows import training_clips
-from vidmem._audit.report.match_rows import matches_table
-from vidmem._audit.report.pages.audit_page import write_report
-from vidmem._audit.report.statement import save_verdict
 from vidmem._base.store import load_table, save_csv, save_table
 from vidmem._config.completion import complete_config
+from vidmem._report.clip_rows import training_clips
+from vidmem._report.match_rows import matches_table
+from vidmem._report.pages.audit_page import write_report
+from vidmem._report.statement import save_verdict
 from workflow_helpers import smoke_config
 
 EVIDENCE = [

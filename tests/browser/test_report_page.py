@@ -12,12 +12,12 @@ import numpy as np
 import pandas as pd
 import pytest
 
-from vidmem._audit.report.clip_rows import COLUMNS
-from vidmem._audit.report.exhibits.playable_clips import write_mp4
-from vidmem._audit.report.pages.page_rows import PagePair, SampleRow, clips_of_models, rows_of_items
-from vidmem._audit.report.pages.rendering import data_address, render_page
-from vidmem._audit.report.summary import chance_of
 from vidmem._records.match import Match
+from vidmem._report.clip_rows import COLUMNS
+from vidmem._report.exhibits.playable_clips import write_mp4
+from vidmem._report.pages.page_rows import PagePair, SampleRow, clips_of_models, rows_of_items
+from vidmem._report.pages.rendering import data_address, render_page
+from vidmem._report.summary import chance_of
 
 HOSTILE = "</script><img src=x onerror=\"document.title='owned'\"><script>document.title='owned'</script>"
 KIND = {

@@ -11,9 +11,9 @@ import pytest
 from PIL import Image
 from viewing import eventually, page_of_files, recording, shows_frames, text_of, write_numbered, write_page
 
-from vidmem._audit.report.pages.audit_page import beside
-from vidmem._audit.report.pages.source_files import SourceFiles
-from vidmem._datasets.recording import Recording
+from vidmem._inputs.datasets.recording import Recording
+from vidmem._report.pages.audit_page import beside
+from vidmem._report.pages.source_files import SourceFiles
 
 NUMBERS = range(40, 136)
 SPAN = [8, 0, 3, 1]

@@ -13,10 +13,10 @@ import av
 import numpy as np
 from PIL import Image
 
-from vidmem._audit.report.pages.previews import ROOM, Address, Shown, Side, previews
-from vidmem._audit.report.pages.rendering import data_address, render_page
-from vidmem._audit.report.pages.source_files import SourceFiles
-from vidmem._datasets.recording import Recording, content_fingerprint
+from vidmem._inputs.datasets.recording import Recording, content_fingerprint
+from vidmem._report.pages.previews import ROOM, Address, Shown, Side, previews
+from vidmem._report.pages.rendering import data_address, render_page
+from vidmem._report.pages.source_files import SourceFiles
 
 FPS = 8
 BITS = 8

@@ -220,7 +220,7 @@ def test_a_clock_that_falls_back_while_a_run_is_killed(finished, project, run):
 
 def test_a_clock_behind_the_workflow(finished, run):
     """The date of a script makes nothing again; what it says does."""
-    script = finished / "workflow_scripts/validate_metrics.py"
+    script = finished / "workflow_scripts/scores/validate_metrics.py"
     os.utime(script, (time.time() + DAY, time.time() + DAY))
     assert "Nothing to be done" in run(finished, "-n", "--cores", "2", "tables", *SMOKE).text
     script.write_text(script.read_text() + "\n")

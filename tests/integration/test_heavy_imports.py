@@ -11,6 +11,7 @@ from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
 
 from syntax import nodes_of, tree_of
+from vidmem._base.code_digest import script_files
 from workflow_helpers import ROOT
 
 SCRIPTS = ROOT / "workflow_scripts"
@@ -53,7 +54,7 @@ def heavy(script: Path, later: bool = False) -> set[str]:
 
 def test_no_script_loads_a_heavy_package_at_once():
     """The function that computes with one loads it."""
-    found = {script.stem: heavy(script) for script in sorted(SCRIPTS.glob("*.py"))}
+    found = {script.stem: heavy(script) for script in script_files(SCRIPTS)}
     assert len(found) > 35
     assert {name: packages for name, packages in found.items() if packages} == {}
 
@@ -70,9 +71,9 @@ def test_the_plan_of_a_run_loads_no_heavy_package():
 
 def test_folders_and_samples_are_listed_with_the_standard_library():
     """The workflow lists them at every start."""
-    for name in ("_listing/samples/listing", "_listing/corpus", "_workflow/setup/sides"):
+    for name in ("_inputs/listing/samples/listing", "_inputs/listing/corpus", "_inputs/setup/sides"):
         assert {package.partition(".")[0] for package in loads(SCRIPTS / f"vidmem/{name}.py")} - sys.stdlib_module_names == (
-            {"yaml"} if name == "_workflow/setup/sides" else set()
+            {"yaml"} if name == "_inputs/setup/sides" else set()
         )
 
 

@@ -11,15 +11,15 @@ from jsonschema import Draft202012Validator
 
 from docs.generate.records import verdict_schema
 from vidmem._api.results import match_records, read_matches
-from vidmem._audit.report.answer_words import ALL_KINDS, headline, whole_answer
-from vidmem._audit.report.empty_audit import nothing_compared
-from vidmem._audit.report.match_rows import COLUMNS, table_of
-from vidmem._audit.report.notes import notes_on
-from vidmem._audit.report.outcome import n_copies, outcome_of
-from vidmem._audit.report.summary import summary_lines, summary_of_audit
 from vidmem._base.store import save_csv
 from vidmem._records import values
 from vidmem._records.match import Match
+from vidmem._report.answer_words import ALL_KINDS, headline, whole_answer
+from vidmem._report.empty_audit import nothing_compared
+from vidmem._report.match_rows import COLUMNS, table_of
+from vidmem._report.notes import notes_on
+from vidmem._report.outcome import n_copies, outcome_of
+from vidmem._report.summary import summary_lines, summary_of_audit
 from vidmem._tools.gate.limits import why_incomplete
 from vidmem._tools.gate.record import gate_record, gate_table
 

@@ -10,10 +10,10 @@ import pytest
 
 from docs.generate.outputs import LAYOUTS
 from output_layouts import check_keys, check_names
-from vidmem._audit.report.exhibits import catalogue
 from vidmem._base.code_digest import script_modules
 from vidmem._records import outputs
 from vidmem._records.outputs.layout import Layout, split_names
+from vidmem._report.exhibits import catalogue
 
 NESTED = Layout("a.json", "", {"models, models.<name>.p": "", "settings": ""}, {"models.<name>.hint": ""})
 

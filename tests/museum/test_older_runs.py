@@ -16,9 +16,9 @@ from museum.make import DUPLICATES, FOLDERS, INVERT, LAST_RELEASE, MUSEUM, QUICK
 from refusals import refused
 from vidmem._base.run_marks import MARK
 from vidmem._base.store import load_table, save_table
-from vidmem._listing.samples.listing import list_made
-from vidmem._listing.samples.reading import read_made, with_targets
-from vidmem._listing.stored_samples import stored_format
+from vidmem._inputs.listing.samples.listing import list_made
+from vidmem._inputs.listing.samples.reading import read_made, with_targets
+from vidmem._inputs.listing.stored_samples import stored_format
 from vidmem._run.door import RunFolder
 
 NO_RUNS = ("caches", "examples", "unfinished")

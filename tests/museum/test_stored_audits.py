@@ -7,7 +7,7 @@ import pytest
 
 import vidmem
 from museum.make import MUSEUM, releases_in, unpack
-from vidmem._audit.report.match_rows import COLUMNS
+from vidmem._report.match_rows import COLUMNS
 
 KINDS = ("audits", "folders", "decisions", "checkpoints", "first_pass", "literature", "arrays", "parts", "pairs")
 WITHOUT_TABLE = ["audits/653d54d", "audits/b8fa1d5", "audits/c2f3d33"]

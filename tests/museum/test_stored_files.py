@@ -14,12 +14,12 @@ from gate_verdicts import text_of
 from refusals import refused
 from stated_facts import assert_states
 from vidmem._audit.calibrate.thresholds import load_in_force
-from vidmem._audit.report.verdict_file import read_verdict
 from vidmem._base import store
 from vidmem._base.checksums import sign_table
 from vidmem._base.formats import FORMATS, NUMBER
 from vidmem._invmm.method.outcome import split_presets
 from vidmem._records.verdict import METHOD
+from vidmem._report.verdict_file import read_verdict
 from vidmem._tools.gate.comparison import compare_verdicts
 from vidmem._tools.gate.rows import COLUMNS
 from vidmem._video_paper.detection.detectors import load_detector

@@ -9,9 +9,9 @@ import pytest
 
 from museum.make import MUSEUM, releases_in
 from refusals import refused
-from vidmem._audit.report.flat_metrics import flat_metrics
 from vidmem._cli.command import main
 from vidmem._records.verdict import METHOD
+from vidmem._report.flat_metrics import flat_metrics
 from vidmem._tools.gate.comparison import compare_verdicts
 from vidmem._upgrade.verdicts import upgraded_verdict
 

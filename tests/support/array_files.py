@@ -12,10 +12,10 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from vidmem._datasets.arrays.containers.opening import open_container
-from vidmem._datasets.arrays.containers.stored import copied
-from vidmem._datasets.items.item import Place
-from vidmem._datasets.items.places import MEMBER, part_text
+from vidmem._inputs.datasets.arrays.containers.opening import open_container
+from vidmem._inputs.datasets.arrays.containers.stored import copied
+from vidmem._inputs.datasets.items.item import Place
+from vidmem._inputs.datasets.items.places import MEMBER, part_text
 
 TYPES = {
     "float64": ("Double", "F64"),

@@ -5,9 +5,9 @@ import struct
 import numpy as np
 
 from trainer_folders import grid
-from vidmem._listing.samples.listing import list_made
-from vidmem._workflow.setup.folder_audit import completed_config, with_source_keys
-from vidmem._workflow.setup.sides import add_keys, settle
+from vidmem._inputs.listing.samples.listing import list_made
+from vidmem._inputs.setup.folder_audit import completed_config, with_source_keys
+from vidmem._inputs.setup.sides import add_keys, settle
 
 
 def make_grid(tiles, nrow=8, padding=2, pad_value=0):

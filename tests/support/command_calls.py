@@ -8,9 +8,9 @@ from pathlib import Path
 from vidmem._cli.arguments import parse
 from vidmem._cli.command import snakemake_arguments
 from vidmem._cli.start import Start
-from vidmem._workflow.setup.folder_audit import run_of, write_configuration
-from vidmem._workflow.setup.folder_options import Parser, add_options
-from vidmem._workflow.setup.path_words import with_joined_paths
+from vidmem._inputs.setup.folder_audit import run_of, write_configuration
+from vidmem._inputs.setup.folder_options import Parser, add_options
+from vidmem._inputs.setup.path_words import with_joined_paths
 
 
 def snakemake_call(words: Sequence[str]) -> list[str]:

@@ -2,9 +2,9 @@
 
 import math
 
+from vidmem._base.spans import Span
 from vidmem._config.completion import as_stated, complete_config
 from vidmem._workflow.estimate.rates import Rate
-from vidmem._workflow.estimate.spans import Span
 
 UNKNOWN = Span(0, math.inf)
 

@@ -2,9 +2,9 @@
 
 from pathlib import Path
 
-from vidmem._audit.report.exhibits.catalogue import FIGURES, TABLES
-from vidmem._audit.report.exhibits.run import Run
 from vidmem._config.audit import PLAYED
+from vidmem._report.exhibits.catalogue import FIGURES, TABLES
+from vidmem._report.exhibits.run import Run
 
 
 def run_of(root: Path, settings: dict, made: Path) -> Run:

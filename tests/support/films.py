@@ -2,8 +2,8 @@
 
 from vidmem._base.clip_table import clip_table
 from vidmem._base.store import save_table
-from vidmem._datasets.reading import read_clips
-from vidmem._listing.corpus import list_corpus
+from vidmem._inputs.datasets.reading import read_clips
+from vidmem._inputs.listing.corpus import list_corpus
 
 SHARDS = 5
 

@@ -8,7 +8,7 @@ from pathlib import Path
 import av
 import numpy as np
 
-from vidmem._video.decode import Footage, Window, read_windows
+from vidmem._inputs.video.decode import Footage, Window, read_windows
 from vidmem.errors import ClipError
 
 

@@ -10,7 +10,7 @@ from vidmem._audit.verify.copies import judge_pair
 from vidmem._audit.verify.moments import Moment
 from vidmem._audit.verify.pairs import Pair
 from vidmem._audit.verify.rivals import Rival
-from vidmem._datasets.recording import Recording
+from vidmem._inputs.datasets.recording import Recording
 
 SIDE = 224
 

@@ -5,7 +5,7 @@ import io
 import numpy as np
 from PIL import Image
 
-from vidmem._datasets.reading import read_item
+from vidmem._inputs.datasets.reading import read_item
 
 
 def source_of(kind, path, **keys):

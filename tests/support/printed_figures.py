@@ -8,7 +8,7 @@ import matplotlib.pyplot as plt
 from matplotlib.text import Text
 
 from latex_runs import page_width, parts_of, type_sizes
-from vidmem._audit.report.exhibits.figures import STYLE
+from vidmem._report.exhibits.figures import STYLE
 
 COLUMN, TEXT, PAGE = 3.25, 6.75, 8.5
 """Inches of a column, of both, and of the height of a page without a caption."""

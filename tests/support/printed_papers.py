@@ -5,11 +5,11 @@ from itertools import product
 import numpy as np
 import pandas as pd
 
-from vidmem._audit.report.exhibits.run import Run
 from vidmem._base.statistics import IntervalRule
 from vidmem._invmm.exhibits import ablation, detection
 from vidmem._invmm.method.experiments import ABLATION_COLUMNS, DETECTION_COLUMNS
 from vidmem._records.outputs.video_paper import TABLE_1, TABLE_2, TABLE_3
+from vidmem._report.exhibits.run import Run
 from vidmem._video_paper.exhibits import table1, table2, table3
 
 NAMES = (

@@ -47,7 +47,7 @@ def _uses(folder: Path, module: str) -> dict[str, set[Place]]:
     file = _file_of(folder, module)
     package = ".".join(file.parent.relative_to(folder).parts)
     uses = defaultdict(set)
-    uses[""] = {(package, "")} if package else set()
+    uses[""] = {(package, "")} if package and _file_of(folder, package) else set()  # a stage of scripts is no package
     for statement in tree_of(file).body:
         owner = _defined_name(statement)
         for node in _running_nodes(statement):

@@ -10,7 +10,7 @@ from scipy.interpolate import CubicSpline
 
 from image_pairs import photograph
 from vidmem._audit.verify.moments import Moment
-from vidmem._datasets.recording import Recording, content_fingerprint
+from vidmem._inputs.datasets.recording import Recording, content_fingerprint
 
 SIDE, CAMERA_HZ = 96, 24
 PIXELS = np.dstack(np.meshgrid(range(SIDE), range(SIDE))).astype(float)

@@ -10,7 +10,7 @@ import pandas as pd
 
 from vidmem._audit.decide.checkpoints import TrainingRun, judge_checkpoints
 from vidmem._audit.decide.table import findings_from
-from vidmem._audit.report.checkpoint_samples import samples_by_run, trainer_samples
+from vidmem._report.checkpoint_samples import samples_by_run, trainer_samples
 
 REAL = np.linspace(0.1, 0.3, 10)
 SIMILARITIES = {".": 0.2, "+": 0.4, "m": 0.6, "A": 0.8, "B": 0.8, "C": 0.8, "R": 0.99, "?": np.nan}

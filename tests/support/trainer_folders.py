@@ -9,8 +9,8 @@ import skimage.data
 from PIL import Image
 
 from packed_footage import source_of
-from vidmem._datasets.reading import read_clips
-from vidmem._listing.corpus import list_source
+from vidmem._inputs.datasets.reading import read_clips
+from vidmem._inputs.listing.corpus import list_source
 
 PHOTOGRAPHS = ("astronaut", "coffee", "chelsea", "rocket", "immunohistochemistry", "camera", "coins", "grass", "gravel")
 POINTER = b"version https://git-lfs.github.com/spec/v1\noid sha256:" + b"0" * 64 + b"\nsize 12345\n"

@@ -12,8 +12,8 @@ import pandas as pd
 from PIL import Image
 
 from vidmem._audit.keeping.tables import Tables
-from vidmem._listing.corpus import list_source
-from vidmem._listing.examples.assembly import Examples
+from vidmem._inputs.listing.corpus import list_source
+from vidmem._inputs.listing.examples.assembly import Examples
 from vidmem._tools.split.choice import split_table
 from vidmem._tools.split.folder import SplitFolder
 from vidmem._tools.split.side_names import SIDES

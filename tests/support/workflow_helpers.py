@@ -14,8 +14,8 @@ import pandas as pd
 import yaml
 
 from forked_snakemake import start_snakemake
-from vidmem._audit.report.exhibits.catalogue import PAPER, TABLES
 from vidmem._config.paths import Origin, resolve_paths
+from vidmem._report.exhibits.catalogue import PAPER, TABLES
 
 ROOT = Path(__file__).resolve().parents[2]
 SMOKE = ("--configfile", "tests/config/smoke.yaml")

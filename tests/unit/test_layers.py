@@ -20,11 +20,12 @@ LAYERS = (
     ("_upgrade/caches",),
     ("_base",),
     ("_upgrade",),
-    ("_config", "_run"),
-    ("_weights", "_video"),
+    ("_config",),
+    ("_run",),
+    ("_weights", "_inputs", "_inputs/video"),
     ("_video_paper/method",),
-    ("_datasets", "_metrics"),
-    ("_listing",),
+    ("_inputs/datasets", "_metrics"),
+    ("_inputs/listing",),
     ("_models",),
     ("_audit/align",),
     ("_audit/extract",),
@@ -37,18 +38,17 @@ LAYERS = (
     ("_audit/keeping",),
     ("_audit/pipeline",),
     ("_audit", "_video_paper/detection"),
-    ("_audit/report",),
+    ("_report",),
     ("_video_paper", "_invmm/exhibits", "_upgrade/matches"),
     ("_tools",),
-    ("_workflow",),
+    ("_inputs/setup",),
     ("_api",),
     ("_tools/follow", "_tools/watch", "_invmm/call"),
+    ("_workflow",),
     ("_cli", "extend", "metrics"),
     ("__init__", "__main__"),
 )
 """Packages from the bottom up. Those of one layer do not import each other. A module belongs to the longest name that fits."""
-GUESTS = {"_invmm/planning": "_workflow"}
-"""A folder that lies with its subject -> the package whose code it is."""
 PACKAGES = [package for layer in LAYERS for package in layer]
 
 
@@ -71,9 +71,8 @@ def arrows_of(library: Path) -> set[tuple[str, str]]:
 
 
 def package_of(module: str) -> str:
-    fitting = [name for name in (*PACKAGES, *GUESTS) if f"{module}/".startswith(f"{name}/")]
-    package = max(fitting, key=len, default=module)
-    return GUESTS.get(package, package)
+    fitting = [name for name in PACKAGES if f"{module}/".startswith(f"{name}/")]
+    return max(fitting, key=len, default=module)
 
 
 def upward(arrows: set[tuple[str, str]]) -> list[tuple[str, str]]:
@@ -125,8 +124,13 @@ def test_contributors_are_shown_every_package(root):
 def test_the_audit_and_the_papers_import_no_tool(root):
     """Not by way of another package either."""
     library = root / "workflow_scripts/vidmem"
-    modules = [name for name in modules_of(library) if name.startswith(("_audit", "_video_paper", "_invmm/method"))]
+    modules = [name for name in modules_of(library) if name.startswith(("_audit", "_report", "_video_paper", "_invmm/method"))]
     assert [name for name in imported_modules(library, modules) if name.startswith("_tools")] == []
+
+
+def test_only_the_command_imports_the_workflow(root):
+    arrows = arrows_of(root / "workflow_scripts/vidmem")
+    assert {one.partition("/")[0] for one, other in arrows if other.startswith("_workflow")} == {"_workflow", "_cli"}
 
 
 def test_the_library_imports_itself_by_relative_names(root):
@@ -150,8 +154,8 @@ def test_folders_export_nothing(root):
     [
         ({"_base/a.py": "from .._audit.search import b\n", "_audit/search/b.py": ""}, [("_base/a", "_audit/search/b")], set()),
         (
-            {"_datasets/a.py": "def f():\n    from .._models.b import c\n", "_models/b.py": ""},
-            [("_datasets/a", "_models/b")],
+            {"_inputs/datasets/a.py": "def f():\n    from ..._models.b import c\n", "_models/b.py": ""},
+            [("_inputs/datasets/a", "_models/b")],
             set(),
         ),
         ({"_base/a.py": "from .b import c\n", "_base/b.py": "def f():\n    from . import a\n"}, [], {"_base/a", "_base/b"}),
@@ -173,7 +177,7 @@ def test_only_families_and_listings_are_imported_by_name(root):
     named = {name for name, path in modules_of(library).items() if "import_module" in path.read_text(encoding="utf-8")}
     assert named == {
         "_base/lazy_names",
-        "_datasets/listing_calls",
+        "_inputs/datasets/listing_calls",
         "_models/families/records",
         "_models/pipeline_classes",
         "_upgrade/models",
@@ -216,9 +220,9 @@ def has(place: Path, name: str) -> bool:
 
 def test_decisions_load_no_plotting_library(root):
     names = [
-        f"vidmem._audit.{package}.{path.stem}"
-        for package in ("decide", "report")
-        for path in (root / "workflow_scripts/vidmem/_audit" / package).glob("*.py")
+        f"vidmem.{package.replace('/', '.')}.{path.stem}"
+        for package in ("_audit/decide", "_report")
+        for path in (root / "workflow_scripts/vidmem" / package).glob("*.py")
     ]
     program = f"import sys, {', '.join(names)}; print('matplotlib' in sys.modules)"
     ended = subprocess.run([sys.executable, "-c", program], cwd=root / "workflow_scripts", capture_output=True, text=True)

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from vidmem._audit.report.exhibits.catalogue import FIGURES, PAPER, TABLES
+from vidmem._report.exhibits.catalogue import FIGURES, PAPER, TABLES
 
 PAGE = Path(__file__).resolve().parents[2] / "docs/reference/papers.md"
 ROWS = [line[2:-2].split(" | ") for line in PAGE.read_text(encoding="utf-8").splitlines() if line.startswith("| **")]

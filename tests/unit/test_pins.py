@@ -54,6 +54,6 @@ def test_rule_script_and_log_carry_one_name(root):
     shared |= dict.fromkeys(("describe_frames", "compute_flow"), "extract_features")
     for path in (root / "rules").glob("*.smk"):
         for rule, body in re.findall(r"^rule (\w+):\n(.*?)(?=^rule |\Z)", path.read_text(), re.M | re.S):
-            assert f"workflow_scripts/{shared.get(rule, rule)}.py" in body, rule
+            assert f"/{shared.get(rule, rule)}.py" in body, rule
             assert "log:" in body, rule
             assert "conda:" in body, rule

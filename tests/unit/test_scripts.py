@@ -4,9 +4,10 @@ import ast
 
 import pytest
 
+from vidmem._base.code_digest import script_files
 from workflow_helpers import ROOT
 
-SCRIPTS = sorted((ROOT / "workflow_scripts").glob("*.py"))
+SCRIPTS = script_files(ROOT / "workflow_scripts")
 NAMES = {path.stem for path in SCRIPTS}
 
 
@@ -33,4 +34,4 @@ def test_a_script_is_paths_and_names_of_parameters(path):
 def test_every_script_is_of_a_rule():
     rules = "".join(path.read_text(encoding="utf-8") for path in (ROOT / "rules").glob("*.smk"))
     assert len(SCRIPTS) > 40
-    assert [path.name for path in SCRIPTS if f'"../workflow_scripts/{path.name}"' not in rules] == []
+    assert [path.name for path in SCRIPTS if f'"../workflow_scripts/{path.parent.name}/{path.name}"' not in rules] == []

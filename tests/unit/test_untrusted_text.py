@@ -8,11 +8,11 @@ import pytest
 from markdown_it import MarkdownIt
 
 from trainer_folders import encoded, fill, read_all, view
-from vidmem._audit.report.coverage import lost_captions
-from vidmem._audit.report.pages.rendering import packed
 from vidmem._base.lists import delimited
 from vidmem._base.lists.list_files import read_list
 from vidmem._base.text import as_markdown
+from vidmem._report.coverage import lost_captions
+from vidmem._report.pages.rendering import packed
 
 
 @pytest.mark.parametrize("text", ["__init__ *sks* ~~a~~", "_a_b_ `c` [d](e) ![f](g)", "<b>&amp; a\\*b | #1", "**a_"])

@@ -8,7 +8,7 @@ import vidmem
 from command_calls import snakemake_call
 from hostile_names import FOLDERS
 from trainer_folders import fill, view
-from vidmem._audit.report.exhibits.undrawn import is_drawn
+from vidmem._report.exhibits.undrawn import is_drawn
 
 TRAINING, FILE = "{clips} <all>", "x\r=1+1.png"
 SMALL = ["--cores", "2", "--config", "descriptors={preset: sscd-128}"]

@@ -20,9 +20,9 @@ from workflow_helpers import SMOKE, smoke_config
 
 def make_clips(folder, corpus) -> None:
     """A folder with samples of two prompts, and a list of the same clips and two more; one clip is a training clip."""
-    from vidmem._audit.report.exhibits.playable_clips import save_mp4
-    from vidmem._datasets.reading import read_clips
-    from vidmem._listing.corpus import list_corpus
+    from vidmem._inputs.datasets.reading import read_clips
+    from vidmem._inputs.listing.corpus import list_corpus
+    from vidmem._report.exhibits.playable_clips import save_mp4
 
     source = {**corpus["sources"][0], "split": "member", "fit": "crop"}
     read = read_clips(corpus | {"max_damaged": 0.25}, "tiny", list_corpus([source]))

@@ -11,7 +11,7 @@ from PIL import Image
 import checkpoints
 from conditioned_models import CONTINUING, camera, save_imposed
 from long_videos import seconds, write
-from vidmem._listing.own_layouts import list_folder
+from vidmem._inputs.listing.own_layouts import list_folder
 from workflow_helpers import ROOT
 
 FEW = {

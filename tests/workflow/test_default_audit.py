@@ -12,7 +12,7 @@ import pandas as pd
 import pytest
 
 from vidmem._audit.extract.descriptors import PRESETS, describer
-from vidmem._datasets.clip_frames import Frames
+from vidmem._inputs.datasets.clip_frames import Frames
 from workflow_helpers import ROOT
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("default_audit")]

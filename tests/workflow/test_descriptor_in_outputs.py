@@ -6,7 +6,7 @@ import shutil
 import pytest
 
 from mean_colour import mean_colour_network
-from vidmem._audit.report.no_threshold import NO_THRESHOLD
+from vidmem._report.no_threshold import NO_THRESHOLD
 from vidmem._video_paper.exhibits import protocol
 from workflow_helpers import ROOT, SMOKE, changed
 

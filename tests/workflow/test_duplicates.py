@@ -18,8 +18,8 @@ from long_videos import seconds, write
 from output_layouts import check_files, check_keys, undeclared
 from vidmem._audit.decide.review import contents_of
 from vidmem._base.seeding import seed_of
+from vidmem._inputs.video.keyframes import keyframes
 from vidmem._records.outputs import duplicates as layouts
-from vidmem._video.keyframes import keyframes
 from vidmem.errors import VidmemError
 
 FAST = {"descriptor": "sscd-128", "progress": False, "cache": False}

@@ -15,7 +15,7 @@ CALL = ("--configfile", "own.yaml", "--cores", "1")
 DATA = "results/own/data"
 TARGETS = (f"{DATA}/generated-text/0.clips.parquet", f"{DATA}/generated-made/0.clips.parquet",
            f"{DATA}/corpus-own/shards-content.json")  # fmt: skip
-READER = "workflow_scripts/vidmem/_video/decode.py"
+READER = "workflow_scripts/vidmem/_inputs/video/decode.py"
 OPENING = "    with open_footage(file, look) as video:\n"
 CONFIG = {
     "run": "own", "shards": 2, "sample_shards": 1, "descriptors": {"preset": "sscd-128"},

@@ -2,10 +2,10 @@
 
 import pytest
 
-from vidmem._audit.report.exhibits.undrawn import is_drawn
+from vidmem._report.exhibits.undrawn import is_drawn
 from workflow_helpers import SMOKE, exhibits
 
-MATCHES = "workflow_scripts/vidmem/_audit/report/exhibits/matches.py"
+MATCHES = "workflow_scripts/vidmem/_report/exhibits/matches.py"
 
 
 @pytest.mark.slow

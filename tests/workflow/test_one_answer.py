@@ -11,19 +11,19 @@ import pytest
 
 from exhibit_runs import run_of
 from vidmem._audit.decide.table import judged, with_motion_of_copies
-from vidmem._audit.report import corpus_counts
-from vidmem._audit.report.clip_rows import save_training_clips, training_clips
-from vidmem._audit.report.match_rows import matches_table
-from vidmem._audit.report.pages import audit_page, rendering
-from vidmem._audit.report.statement import save_verdict
-from vidmem._audit.report.summary import summary_lines
-from vidmem._audit.report.training_to_fix import clips_to_fix
 from vidmem._base.store import load_table, save_csv, save_table
 from vidmem._config.completion import complete_config
 from vidmem._records.outputs.flat_metrics import METRICS
 from vidmem._records.outputs.layout import split_names
+from vidmem._report import corpus_counts
+from vidmem._report.clip_rows import save_training_clips, training_clips
+from vidmem._report.match_rows import matches_table
+from vidmem._report.pages import audit_page, rendering
+from vidmem._report.statement import save_verdict
+from vidmem._report.summary import summary_lines
+from vidmem._report.training_to_fix import clips_to_fix
+from vidmem._run.outdated_verdict import contradicting_table
 from vidmem._tools.gate.comparison import compare_verdicts
-from vidmem._workflow.outdated_verdict import contradicting_table
 from workflow_helpers import smoke_config
 
 MODEL, LABEL = "tiny-text", "Tiny text-to-video"
@@ -156,7 +156,7 @@ def test_a_large_corpus_has_every_item_in_its_tables_and_the_matched_ones_on_its
     assert len(every) == sum(corpus_counts.counts_of(run, "tiny").training.values())
     assert every["clip_id"].is_monotonic_increasing
 
-    monkeypatch.setattr("vidmem._audit.report.clip_rows.PART_ROWS", 2)
+    monkeypatch.setattr("vidmem._report.clip_rows.PART_ROWS", 2)
     monkeypatch.setattr("vidmem._base.store.CSV_PART_ROWS", 2)
     monkeypatch.setattr("vidmem._base.packed.RUN_ITEMS", 3)
     monkeypatch.setattr("vidmem._base.packed.BLOCK_ITEMS", 2)

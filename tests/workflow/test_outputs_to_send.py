@@ -8,7 +8,7 @@ import pytest
 from PIL import Image
 
 from forked_snakemake import command
-from vidmem._audit.report.pages.page_rows import labels_of_shown
+from vidmem._report.pages.page_rows import labels_of_shown
 
 QUICK = ["--cores", "1", "--config", "descriptors={preset: sscd-128}"]
 

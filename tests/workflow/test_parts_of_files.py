@@ -15,9 +15,9 @@ from long_videos import seconds, write
 from robot_sets import robot_set
 from trainer_folders import encoded, fill, view
 from training_sets import contents
-from vidmem._listing.corpus import list_corpus
-from vidmem._workflow.setup.folder_audit import completed_config
-from vidmem._workflow.setup.sides import settle
+from vidmem._inputs.listing.corpus import list_corpus
+from vidmem._inputs.setup.folder_audit import completed_config
+from vidmem._inputs.setup.sides import settle
 
 pytestmark = pytest.mark.usefixtures("without_flow")
 FAST = {"descriptor": "sscd-128", "progress": False, "cache": False}

@@ -4,8 +4,8 @@ import re
 
 import pytest
 
-from vidmem._audit.report.exhibits.catalogue import TABLES
-from vidmem._audit.report.exhibits.table_layouts import LAYOUTS
+from vidmem._report.exhibits.catalogue import TABLES
+from vidmem._report.exhibits.table_layouts import LAYOUTS
 
 
 @pytest.fixture(scope="module")

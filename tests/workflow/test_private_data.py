@@ -20,7 +20,7 @@ from rough_flow import rough_flow
 from vidmem._audit import steps
 from vidmem._base.cache import unpacked_value
 from vidmem._base.machine.file_locks import hold_locks
-from vidmem._datasets.items import guesses
+from vidmem._inputs.datasets.items import guesses
 from vidmem._run.door import RunFolder
 
 FAST = {"descriptor": "sscd-128", "progress": False}

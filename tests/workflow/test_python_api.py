@@ -26,9 +26,9 @@ from rough_flow import rough_flow
 from trainer_folders import fill, view
 from vidmem._api.inputs import many_items
 from vidmem._audit.extract import indexing
-from vidmem._audit.report.phrases import THREE_WORDS
-from vidmem._datasets.reading import read_item
-from vidmem._listing.own_layouts import list_folder
+from vidmem._inputs.datasets.reading import read_item
+from vidmem._inputs.listing.own_layouts import list_folder
+from vidmem._report.phrases import THREE_WORDS
 from vidmem._workflow.estimate.dry_run import parse_job_stats
 from workflow_helpers import ROOT
 
@@ -145,7 +145,7 @@ def test_an_output_defines_the_three_words_and_claims_no_held_out_items(folder, 
 
 
 def test_a_scan_of_videos_equals_the_workflow_and_starts_no_process(folder, audited, monkeypatch):
-    monkeypatch.setattr("vidmem._audit.report.verdict.code_commit", lambda folder: None)
+    monkeypatch.setattr("vidmem._report.verdict.code_commit", lambda folder: None)
     monkeypatch.setattr(subprocess, "Popen", None)
     result = vidmem.scan(folder / "clips", str(folder / "samples"), descriptor=FAST, progress=False)
     stored = vidmem.load_results(folder / "results/samples")

@@ -9,8 +9,8 @@ import yaml
 
 from output_layouts import check_files
 from vidmem._config.completion import complete_config
+from vidmem._inputs.video.regions import Box, overlap_of
 from vidmem._records.outputs import findings, validation, working_tables
-from vidmem._video.regions import Box, overlap_of
 from workflow_helpers import config_in, exhibits
 
 CONFIG = {
@@ -34,9 +34,9 @@ CONFIG = {
 def make_clips(folder, schema) -> Box:
     """Two clips: one shows a training clip small on a held-out picture, the other that picture alone. Returns the place."""
     from vidmem._audit.calibrate.region_controls import part_copy
-    from vidmem._audit.report.exhibits.playable_clips import save_mp4
-    from vidmem._datasets.reading import read_clips
-    from vidmem._listing.corpus import list_corpus
+    from vidmem._inputs.datasets.reading import read_clips
+    from vidmem._inputs.listing.corpus import list_corpus
+    from vidmem._report.exhibits.playable_clips import save_mp4
 
     corpus = complete_config(config_in(folder, "parts.yaml"), schema)["corpora"]["sharp"]
     clips = {row["caption"]: frames for row, frames in read_clips(corpus, "sharp", list_corpus(corpus["sources"]))}

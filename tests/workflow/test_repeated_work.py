@@ -22,13 +22,13 @@ from vidmem._api.results import read_matches
 from vidmem._audit.extract import indexing
 from vidmem._audit.pipeline import records
 from vidmem._base import cache as cache_module
-from vidmem._datasets import reading
-from vidmem._datasets import recording as recording_module
-from vidmem._datasets.items.item import Place
-from vidmem._datasets.items.places import part_text
+from vidmem._inputs.datasets import reading
+from vidmem._inputs.datasets import recording as recording_module
+from vidmem._inputs.datasets.items.item import Place
+from vidmem._inputs.datasets.items.places import part_text
+from vidmem._inputs.video import decode, reader
+from vidmem._inputs.video.images import USUAL
 from vidmem._metrics.cofs import COFS
-from vidmem._video import decode, reader
-from vidmem._video.images import USUAL
 
 FAST = {"descriptor": "sscd-160", "progress": False}
 TRAINING = {"one.mp4": lambda: seconds("one", 0, 12), "two.mp4": lambda: film("two")}

@@ -114,8 +114,8 @@ def test_an_audit_of_whole_videos_trains_its_model_on_the_frames_of_windows(smok
 
 def test_clips_generated_elsewhere_are_audited(smoke, project, run):
     """A closed model: only its files. One of them is a copy of a training clip and must be found."""
-    from vidmem._audit.report.exhibits.playable_clips import save_mp4
-    from vidmem._datasets.clip_frames import Frames
+    from vidmem._inputs.datasets.clip_frames import Frames
+    from vidmem._report.exhibits.playable_clips import save_mp4
 
     folder, data = project(), smoke[0] / "results/smoke/data/corpus-tiny"
     frames = Frames([str(data / "0.clips.parquet")], [str(data / "0.frames.npy")])

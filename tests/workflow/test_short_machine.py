@@ -17,7 +17,7 @@ from sweeps import slow_except
 from trainer_folders import fill, listed, pan, read_all, view
 from vidmem._audit.extract import descriptors, flow
 from vidmem._base.machine.faults import MachineError
-from vidmem._video import reader
+from vidmem._inputs.video import reader
 from workflow_helpers import SMOKE
 
 pytestmark = pytest.mark.usefixtures("no_pauses")
@@ -106,7 +106,7 @@ def test_a_file_that_states_an_absurd_size_is_damaged_unless_memory_is_short(tmp
     (tmp_path / "a.mp4").write_bytes(content)
     ((row, _),) = read_all(tmp_path).values()
     assert "Cannot allocate memory" in row["reason"]
-    monkeypatch.setattr("vidmem._video.container.can_allocate", lambda size: False)
+    monkeypatch.setattr("vidmem._inputs.video.container.can_allocate", lambda size: False)
     with pytest.raises(MachineError, match="a.mp4"):
         read_all(tmp_path)
 

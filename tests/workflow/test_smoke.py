@@ -84,7 +84,7 @@ def test_the_figures_have_no_title_and_no_words_that_touch(smoke, schema, tmp_pa
 
     from exhibit_runs import run_of
     from printed_figures import assert_legible
-    from vidmem._audit.report.exhibits import calibration, matches, memorization
+    from vidmem._report.exhibits import calibration, matches, memorization
 
     run = run_of(smoke[0] / "results/smoke", complete_config(smoke_config(smoke[0]), schema), tmp_path)
     drawings = {}
@@ -190,7 +190,7 @@ def test_provenance_is_in_the_rows(smoke):
 
 
 def test_verdict_fits_its_schema_and_the_table(smoke):
-    from vidmem._audit.report.verdict import check_verdict
+    from vidmem._report.verdict import check_verdict
 
     verdict = json.loads((smoke[0] / "results/smoke/verdict.json").read_text())
     check_verdict(verdict, ROOT / "rules/schemas/verdict.schema.yaml")

@@ -10,7 +10,7 @@ import vidmem
 from long_videos import seconds
 from robot_sets import robot_set
 from trainer_folders import fill, view
-from vidmem._video.files import POINTER_START
+from vidmem._inputs.video.files import POINTER_START
 from vidmem.errors import VidmemError
 
 

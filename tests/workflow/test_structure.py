@@ -10,7 +10,7 @@ import sys
 import pandas as pd
 import pytest
 
-from vidmem._audit.report.exhibits.catalogue import FIGURES, TABLES
+from vidmem._report.exhibits.catalogue import FIGURES, TABLES
 from vidmem._workflow.run.configuration import WHAT_TO_COPY
 from workflow_helpers import ROOT, SMOKE
 

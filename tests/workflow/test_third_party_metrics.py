@@ -19,7 +19,7 @@ from long_videos import EDITS, seconds, write
 from plugin_packages import write_plugin
 from rough_flow import rough_flow
 from vidmem._audit.decide.recall import Recall
-from vidmem._audit.report.answer_words import AMONG_FEW
+from vidmem._report.answer_words import AMONG_FEW
 from vidmem.extend import register_metric, unregister
 from workflow_helpers import ROOT
 

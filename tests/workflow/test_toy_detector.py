@@ -7,9 +7,9 @@ import pytest
 from sklearn.metrics import roc_auc_score
 
 from exhibit_runs import run_of
-from vidmem._audit.report.exhibits.detection import make
 from vidmem._config.completion import complete_config
 from vidmem._config.schema import load_schema
+from vidmem._report.exhibits.detection import make
 from vidmem._workflow.registries import registered_names
 from vidmem.extend import DetectorRecord, register_detector, unregister
 from workflow_helpers import smoke_config

@@ -10,9 +10,9 @@ import pytest
 
 from exhibit_runs import run_of
 from vidmem._audit.extract.clip_features import listed_features, reference_clips
-from vidmem._audit.report.exhibits.validation import make
 from vidmem._config.completion import complete_config
 from vidmem._config.schema import load_schema
+from vidmem._report.exhibits.validation import make
 from vidmem._workflow.registries import registered_names
 from vidmem.errors import VidmemError
 from vidmem.extend import FrameMatch, Metric, register_metric, unregister
@@ -73,7 +73,7 @@ def features(audit, name):
 
 @pytest.fixture(scope="module")
 def matches(audit, config, tmp_path_factory):
-    from search_content import search_content
+    from search.search_content import search_content
 
     stem, destination = audit / f"data/{SET}/0", tmp_path_factory.mktemp("toy") / "matches.parquet"
     inputs = Named(
@@ -87,7 +87,7 @@ def matches(audit, config, tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def thresholds(config, tmp_path_factory):
-    from write_thresholds import write_thresholds
+    from scores.write_thresholds import write_thresholds
 
     path = tmp_path_factory.mktemp("thresholds") / "thresholds.json"
     write_thresholds([], ["tiny"], {kind: config[kind]["threshold"] for kind in ("content", "motion")}, path)
@@ -97,7 +97,7 @@ def thresholds(config, tmp_path_factory):
 @pytest.fixture(scope="module")
 def calibrated(audit, config, tmp_path_factory):
     """Scores of the calibration, and the thresholds that they support."""
-    from calibrate import calibrate
+    from scores.calibrate import calibrate
 
     folder = tmp_path_factory.mktemp("calibrated")
     out = folder / "scores.parquet", folder / "thresholds.json"
@@ -134,7 +134,7 @@ def test_the_search_finds_the_best_of_all_pairs(audit, matches):
 
 
 def test_scores_carry_the_threshold_of_content(audit, config, matches, thresholds, tmp_path):
-    from score_clips import score_clips
+    from scores.score_clips import score_clips
 
     sets = {"own": SET, "corpus": "corpus-tiny"}
     lists = {f"{role}_{kind}": audit / f"data/{name}/shards-{kind}.json"
@@ -175,7 +175,7 @@ def test_the_calibration_finds_copies_and_chooses_a_threshold(audit, calibrated)
 
 
 def test_the_validation_judges_the_metric_by_its_pairs(audit, config, thresholds, tmp_path):
-    from validate_metrics import validate_metrics
+    from scores.validate_metrics import validate_metrics
 
     scores = tmp_path / "scores/validation-tiny.parquet"
     validate_metrics(both_kinds(audit), config["motion"], False, config["controls"]["moving"], 0, scores)

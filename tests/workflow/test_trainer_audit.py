@@ -10,7 +10,7 @@ import pytest
 
 from command_calls import snakemake_call
 from trainer_folders import animated, fill, grid, pan, photograph, view
-from vidmem._audit.report.phrases import lost_seconds
+from vidmem._report.phrases import lost_seconds
 from vidmem._tools.gate.comparison import compare_verdicts
 from vidmem._tools.gate.limits import check_complete
 

@@ -9,8 +9,8 @@ from PIL import Image, ImageOps
 
 import vidmem
 from vidmem._audit.extract.indexing import Describer
-from vidmem._audit.report.summary import notes_of
 from vidmem._audit.sources import table as sources
+from vidmem._report.summary import notes_of
 
 N_SOURCES, N_MEMORIZED = 24, 6
 

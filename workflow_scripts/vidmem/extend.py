@@ -10,9 +10,9 @@ from ._base.lazy_names import lazy_names
 
 if TYPE_CHECKING:
     from ._base.registry import unregister
-    from ._datasets.formats.published_layouts import hashes_in, place_item, root_of
-    from ._datasets.items.item import Item, make_item, place_inside
-    from ._datasets.layouts import Columns, Container, Layout, register_layout
+    from ._inputs.datasets.formats.published_layouts import hashes_in, place_item, root_of
+    from ._inputs.datasets.items.item import Item, make_item, place_inside
+    from ._inputs.datasets.layouts import Columns, Container, Layout, register_layout
     from ._metrics.background import GRID, on_grid
     from ._metrics.flow_encoder import Alignment, FlowEncoder, SegmentAligner
     from ._metrics.motion_rule import MotionRule, ofs_by_rule

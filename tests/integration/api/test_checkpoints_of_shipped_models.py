@@ -10,7 +10,7 @@ from diffusers import DDIMPipeline
 from PIL import Image
 
 import vidmem
-from vidmem._datasets.formats.gameplay import record_game
+from vidmem._inputs.datasets.formats.gameplay import record_game
 from vidmem._models.generation.adapter import GenerationSpec
 from vidmem._models.loading import load_pipeline
 

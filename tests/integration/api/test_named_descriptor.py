@@ -6,7 +6,7 @@ from PIL import Image
 
 import vidmem
 from toy_encoders import crowded, texture
-from vidmem._audit.report.summary import summary_lines
+from vidmem._report.summary import summary_lines
 from vidmem._tools.gate.markdown import gate_markdown
 from vidmem._tools.gate.record import gate_record
 from vidmem._tools.gate.text import gate_text

@@ -12,6 +12,8 @@ from vidmem._base.code_digest import (
     imported_modules,
     packages_named_in,
     relative_imports,
+    script_file,
+    script_files,
     script_modules,
 )
 from vidmem._models.families.records import family_modules
@@ -46,13 +48,13 @@ def test_no_guess_about_folders_is_behind_a_search_or_a_verification(root):
     assert {"search_content", "search_motion", "verify_matches", "find_sources"} <= scripts
     for script in scripts - AFTER_THE_SEARCH:
         modules = script_modules(root / "workflow_scripts", script)
-        of_listing = {module.removeprefix("_listing/") for module in modules if module.startswith("_listing/")}
+        of_listing = {module.removeprefix("_inputs/listing/") for module in modules if module.startswith("_inputs/listing/")}
         assert of_listing <= (NAMES_OF_SOURCES if script == "find_sources" else set()), script
 
 
 @pytest.mark.parametrize("script", ["collection", "show_literature", "write_duplicates", "write_verdict"])
 def test_the_guesses_about_folders_are_behind_a_job_that_lists(root, script):
-    assert {"_listing/folders/folder", "_listing/trainers/step_numbers"} <= set(
+    assert {"_inputs/listing/folders/folder", "_inputs/listing/trainers/step_numbers"} <= set(
         script_modules(root / "workflow_scripts", script)
     )
 
@@ -67,7 +69,8 @@ def test_the_modules_of_all_families_are_behind_what_loads_a_model(root):
 def test_the_digest_of_a_script_follows_its_modules(tmp_path):
     library = tmp_path / "vidmem/room"
     library.mkdir(parents=True)
-    (tmp_path / "job.py").write_text("from vidmem.room import one\n")
+    (tmp_path / "stage").mkdir()
+    (tmp_path / "stage/job.py").write_text("from vidmem.room import one\n")
     (library / "one.py").write_text("def f():\n    from .two import g\n")
     (library / "two.py").write_text("g = 1\n")
     (library / "three.py").write_text("h = 1\n")
@@ -75,12 +78,14 @@ def test_the_digest_of_a_script_follows_its_modules(tmp_path):
     assert imported_modules(tmp_path / "vidmem", ["room/two"]) == ["room/two"]
     other = tmp_path / "copy"
     (other / "vidmem/room").mkdir(parents=True)
-    for path in (*tmp_path.glob("*.py"), *library.glob("*.py")):
+    (other / "stage").mkdir()
+    for path in (*tmp_path.glob("stage/*.py"), *library.glob("*.py")):
         (other / path.relative_to(tmp_path)).write_text(path.read_text())
     assert digest_script(other, "job") == digest_script(tmp_path, "job")
     changed = tmp_path / "changed"
     (changed / "vidmem/room").mkdir(parents=True)
-    for path in (*tmp_path.glob("*.py"), *library.glob("*.py")):
+    (changed / "stage").mkdir()
+    for path in (*tmp_path.glob("stage/*.py"), *library.glob("*.py")):
         (changed / path.relative_to(tmp_path)).write_text(path.read_text().replace("g = 1", "g = 2"))
     assert digest_script(changed, "job") != digest_script(tmp_path, "job")
 
@@ -131,10 +136,10 @@ def test_the_packages_of_every_file_are_those_that_a_parser_finds(root):
 
 def test_the_imports_of_every_script_are_those_that_a_parser_finds(root):
     scripts = root / "workflow_scripts"
-    names = [path.stem for path in scripts.glob("*.py")]
+    names = [path.stem for path in script_files(scripts)]
     assert len(names) > 35
     for name in names:
-        nodes = nodes_of(scripts / f"{name}.py")
+        nodes = nodes_of(script_file(scripts, name))
         froms = [node for node in nodes if isinstance(node, ast.ImportFrom) and node.module]
         named = {f"{node.module}.{alias.name}" for node in froms for alias in node.names} | {node.module for node in froms}
         named |= {alias.name for node in nodes if isinstance(node, ast.Import) for alias in node.names}

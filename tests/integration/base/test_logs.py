@@ -22,7 +22,7 @@ def told(tmp_path, statement):
     code = f"""import sys; sys.path.insert(0, {str(scripts)!r})
 from vidmem.errors import VidmemError
 from vidmem._base.logs import start_logging
-start_logging({str(tmp_path / "job.log")!r}, {str(scripts)!r}, {{}})
+start_logging({str(tmp_path / "job.log")!r}, {str(scripts / "search")!r}, {{}})
 {statement}"""
     result = subprocess.run([sys.executable, "-c", code], capture_output=True, text=True)
     assert result.returncode == 1

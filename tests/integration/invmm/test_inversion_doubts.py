@@ -6,9 +6,9 @@ import numpy as np
 import pandas as pd
 import pytest
 
-from vidmem._audit.report.pages.table_summaries import inverted
 from vidmem._invmm.method.outcome import image_means, with_doubts, with_probes
-from vidmem._invmm.planning.notes import inversion_notes
+from vidmem._report.pages.table_summaries import inverted
+from vidmem._workflow.hooks.inversion_notes import inversion_notes
 
 IMAGES = ["copied", "alike", "lucky", "unseen"]
 EVIDENCE = pd.DataFrame({"model": "m", "image_id": IMAGES, "loss": -1.0, "n_ordinary": 48, "n_shown": [5, 5, 5, 0]})

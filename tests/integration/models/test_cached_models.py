@@ -13,9 +13,9 @@ from safetensors.numpy import save
 
 from mock_hub import mock_hub
 from refusals import refused
-from vidmem._listing.hub_datasets import fetch_source, located
+from vidmem._inputs.listing.hub_datasets import fetch_source, located
+from vidmem._inputs.setup.saved_model import settings_of_model
 from vidmem._models.download import OF_A_BASE, download, record_of_files
-from vidmem._workflow.setup.saved_model import settings_of_model
 
 NAME, COMMIT = "org/net", "a" * 40
 WEIGHTS = "unet/diffusion_pytorch_model.safetensors"

@@ -28,6 +28,7 @@ from vidmem._invmm.method.pipeline_sampler import deterministic_scheduler, pipel
 from vidmem._invmm.method.plans import plan_of
 from vidmem._invmm.method.sampling import sample
 from vidmem._models.denoising.latent_layout import origins_of, probes
+from vidmem._models.fitting.model_sizes import check_invertible
 from vidmem._models.generation.adapter import find_denoisers
 from vidmem._models.generation.denoiser_calls import DenoiserCall, denoiser_input, denoiser_output
 from vidmem._models.generation.output import as_frames
@@ -35,7 +36,6 @@ from vidmem._models.generation_spec import GenerationSpec
 from vidmem._models.loading import load_pipeline
 from vidmem._models.signatures import starts_from_image
 from vidmem._tools.collection.orientation import upright_evidence
-from vidmem._workflow.preflight.model_sizes import check_invertible
 
 SHAPES = checkpoints.SHAPES | recent_pipelines.SHAPES | image_to_video.SHAPES
 NAMED = ["StableDiffusionXLPipeline", "FluxPipeline", "Flux2Pipeline", "QwenImagePipeline", "WanPipeline", "CogVideoXPipeline",

@@ -11,7 +11,7 @@ import numpy as np
 import pytest
 from safetensors.numpy import save_file
 
-import fetch_model
+from inputs import fetch_model
 from refusals import refused
 from vidmem._models.download import OF_A_BASE, download, record_of_files
 from vidmem._models.fingerprint import model_fingerprint

@@ -9,11 +9,11 @@ import pytest
 
 from checkpoints import SHAPES
 from refusals import IMAGE, VIDEO, refused
+from vidmem._models.fitting.model_sizes import check_other_scheduler
 from vidmem._models.generation.adapter import GenerationSpec
 from vidmem._models.loading import load_pipeline, other_scheduler
 from vidmem._models.schedulers import noising_of
 from vidmem._models.signatures import settings_of
-from vidmem._workflow.preflight.model_sizes import check_other_scheduler
 
 UNFIT = [
     ("StableDiffusion3Pipeline", "UniPCMultistepScheduler", "flow matching"),

@@ -10,12 +10,12 @@ import pytest
 import printed_papers as stated
 from latex_runs import LAYOUTS, compile_document, compile_inputs, compile_paper, needs_latex
 from printed_papers import NAMES, StatedRun, inversion
-from vidmem._audit.report.exhibits.latex_text import as_latex, width_of
-from vidmem._audit.report.exhibits.paper_document import document_of
-from vidmem._audit.report.exhibits.paper_files import PaperFigure, draw_paper_figure, save_paper_table
-from vidmem._audit.report.exhibits.table_files import Exhibit, save_exhibit
 from vidmem._config.descriptor_words import content_labels, with_descriptor
 from vidmem._invmm.exhibits import ablation, detection
+from vidmem._report.exhibits.latex_text import as_latex, width_of
+from vidmem._report.exhibits.paper_document import document_of
+from vidmem._report.exhibits.paper_files import PaperFigure, draw_paper_figure, save_paper_table
+from vidmem._report.exhibits.table_files import Exhibit, save_exhibit
 from vidmem._video_paper.exhibits import panels, table1, table2, table3
 
 pytestmark = [pytest.mark.slow, needs_latex]

@@ -4,7 +4,7 @@ import pandas as pd
 import pytest
 
 from printed_papers import StatedRun, inversion, tables_of
-from vidmem._audit.report.exhibits.paper_files import save_paper_table
+from vidmem._report.exhibits.paper_files import save_paper_table
 from vidmem._video_paper.exhibits.protocol import NO_THRESHOLD
 
 OF_PUBLISHED = "The published values of content were measured with SSCD"

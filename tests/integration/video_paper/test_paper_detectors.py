@@ -10,10 +10,10 @@ import torch
 
 from guidance_cases import guidance_table
 from magnitude_equations import equation_6, equation_7, equation_8
-from vidmem._audit.report.exhibits import detection
 from vidmem._models.generation.adapter import Request, Sample
 from vidmem._models.generation.guidance import GuidancePass, guidance_magnitudes
 from vidmem._models.generation.shard import guidance_rows
+from vidmem._report.exhibits import detection
 from vidmem._tools.mitigation.comparison import harmless_magnitude
 from vidmem._video_paper.detection.detectors import Detector, load_detector, save_detectors
 from vidmem._video_paper.detection.evaluation import as_table, detector_scores, not_defined_row, planted_cases

@@ -13,11 +13,11 @@ import pytest
 import printed_papers as stated
 from printed_figures import assert_legible, assert_printable, drawn_words
 from printed_papers import NAMES, StatedRun, inversion
-from vidmem._audit.report.exhibits.charts import panel_grid
-from vidmem._audit.report.exhibits.column_figures import fitted_line
-from vidmem._audit.report.exhibits.figures import save_figure
-from vidmem._audit.report.exhibits.paper_files import PaperFigure, draw_paper_figure, save_paper_table
 from vidmem._invmm.exhibits import ablation, detection
+from vidmem._report.exhibits.charts import panel_grid
+from vidmem._report.exhibits.column_figures import fitted_line
+from vidmem._report.exhibits.figures import save_figure
+from vidmem._report.exhibits.paper_files import PaperFigure, draw_paper_figure, save_paper_table
 from vidmem._video_paper.exhibits import panels, table1, table2, table3
 
 
@@ -154,7 +154,7 @@ def test_the_words_beside_two_rows_of_frames_keep_their_distance(name):
 def test_a_pdf_has_the_same_bytes_in_another_process(tmp_path):
     program = (
         "import sys, printed_papers as stated; from vidmem._video_paper.exhibits.panels import gallery; "
-        "from vidmem._audit.report.exhibits.figures import save_figure; "
+        "from vidmem._report.exhibits.figures import save_figure; "
         "save_figure(gallery(stated.pair_rows(stated.NAMES[:3]), '').figure, sys.argv[1])"
     )
     for seed in "12":

@@ -13,13 +13,13 @@ from vidmem._base.hashes import hash_file
 from vidmem._config.completion import complete_config
 from vidmem._config.descriptors import CHOSEN, RESNET, SSCD, weights_name
 from vidmem._config.schema import load_schema
+from vidmem._inputs.setup.descriptor import keep_descriptor, restate_descriptor, settle_networks
 from vidmem._weights.choice import network_of
 from vidmem._weights.fetch import fetch_weights
 from vidmem._weights.of_run import file_of
 from vidmem._weights.origins import Unavailable
 from vidmem._weights.pinned import WHEEL_SSCD, pinned, weights_hash, weights_in
 from vidmem._weights.sscd import check
-from vidmem._workflow.setup.descriptor import keep_descriptor, restate_descriptor, settle_networks
 from vidmem.errors import VidmemError
 from weight_hosts import META_PATH, weight_hosts
 

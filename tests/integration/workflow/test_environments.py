@@ -11,7 +11,7 @@ from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
 
 from reached_imports import Place, reached_packages
-from vidmem._audit.report.exhibits.catalogue import FIGURES, PAPER, TABLES, module_of
+from vidmem._report.exhibits.catalogue import FIGURES, PAPER, TABLES, module_of
 from vidmem._workflow.preflight.machine_needs import DISTRIBUTIONS
 
 OTHER_BUILDS = {"faiss-gpu": "faiss-cpu", "pytorch-cpu": "torch"}
@@ -65,10 +65,11 @@ def environments_in(expression: str, rules: str) -> set[str]:
 def jobs(root: Path) -> Iterator[tuple[str, list[Place], set[str]]]:
     """The name of each script or subject of exhibits, the places at which its job starts, and its environments."""
     rules = "\n".join(path.read_text() for path in sorted((root / "rules").rglob("*.smk")))
-    found = re.findall(r"conda:\n([^\n]*).*?script:\n[^\n]*/(\w+)\.py", rules, re.S)
+    found = re.findall(r"conda:\n([^\n]*).*?script:\n[^\n]*workflow_scripts/(\w+/\w+)\.py", rules, re.S)
     assert len(found) == rules.count(" script:\n") == rules.count(" conda:\n")
     for expression, script in found:
-        if script != "make_exhibits":
+        script = script.replace("/", ".")
+        if script != "exhibits.make_exhibits":
             yield script, [(script, "")], environments_in(expression, rules)
             continue
         special, name, usual = re.fullmatch(r'(.*) if subject == "(\w+)" else (.*)', expression).groups()

@@ -18,19 +18,19 @@ from vidmem._cli.arguments import parse
 from vidmem._cli.start import Start
 from vidmem._config.audit import Audit
 from vidmem._config.sharding import FITTED, models_to_fit
+from vidmem._inputs.setup import model_loading
+from vidmem._inputs.setup.folder_audit import completed_config, run_of, write_configuration
+from vidmem._inputs.setup.folder_options import OF_MODEL, PROMPTING
+from vidmem._inputs.setup.user_edits import WRITTEN, edits_of
 from vidmem._invmm.call import call
 from vidmem._invmm.call.options import Options
 from vidmem._models.built_sizes import count_parameters
+from vidmem._models.fitting import denoiser_time
+from vidmem._models.fitting.choice import Loading
+from vidmem._models.fitting.generation import Generation
+from vidmem._models.fitting.machines import H100, machine_of
 from vidmem._workflow.estimate import fitted_models
 from vidmem._workflow.estimate.cost import planned_device
-from vidmem._workflow.loading import denoiser_time
-from vidmem._workflow.loading.choice import Loading
-from vidmem._workflow.loading.generation import Generation
-from vidmem._workflow.loading.machines import H100, machine_of
-from vidmem._workflow.setup import model_loading
-from vidmem._workflow.setup.folder_audit import completed_config, run_of, write_configuration
-from vidmem._workflow.setup.folder_options import OF_MODEL, PROMPTING
-from vidmem._workflow.setup.user_edits import WRITTEN, edits_of
 from vidmem._workflow.sizing.costs import CostModel
 from vidmem._workflow.sizing.quantities import SetSize
 from vidmem._workflow.sizing.requests import Requests
@@ -164,7 +164,7 @@ def test_forgotten_options_keep_their_values():
 
 def test_a_new_default_does_not_reach_a_stored_run(monkeypatch):
     before = audit()
-    monkeypatch.setattr("vidmem._workflow.setup.saved_model.SAMPLES", before["samples"] + 1)
+    monkeypatch.setattr("vidmem._inputs.setup.saved_model.SAMPLES", before["samples"] + 1)
     assert audit() == before
 
 

@@ -13,11 +13,11 @@ from long_videos import write
 from vidmem._cli.arguments import parse
 from vidmem._config.completion import complete_config
 from vidmem._config.paths import Origin, resolve_paths
+from vidmem._inputs.setup import first_pass
+from vidmem._inputs.setup.folder_audit import audit_of, completed_config, run_of, write_configuration
+from vidmem._inputs.setup.run_defaults import add_defaults, keep_defaults
+from vidmem._inputs.setup.user_edits import flat_values
 from vidmem._models.families.records import official_call
-from vidmem._workflow.setup import first_pass
-from vidmem._workflow.setup.folder_audit import audit_of, completed_config, run_of, write_configuration
-from vidmem._workflow.setup.run_defaults import add_defaults, keep_defaults
-from vidmem._workflow.setup.user_edits import flat_values
 from workflow_helpers import ROOT
 
 NAMES = ("run", "shards", "sample_shards", "label", "path", "sources")

@@ -11,8 +11,8 @@ from python_items import IMAGES, VIDEO
 from refusals import refused
 from trainer_folders import fill
 from vidmem._api.inputs import many_items, one_item
-from vidmem._datasets.reading import read_item
-from vidmem._listing.own_layouts import list_folder
+from vidmem._inputs.datasets.reading import read_item
+from vidmem._inputs.listing.own_layouts import list_folder
 
 
 @pytest.fixture

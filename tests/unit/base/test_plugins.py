@@ -9,9 +9,9 @@ from plugin_packages import write_plugin
 from vidmem._base import cache, plugins
 from vidmem._base.code_digest import digest_script
 from vidmem._config.audit import RECIPES
-from vidmem._datasets.layouts import LAYOUTS
-from vidmem._datasets.reading import content_key
-from vidmem._listing.kept_listing import KeptListing
+from vidmem._inputs.datasets.layouts import LAYOUTS
+from vidmem._inputs.datasets.reading import content_key
+from vidmem._inputs.listing.kept_listing import KeptListing
 from vidmem._metrics.registry import METRICS
 from vidmem._models.families.records import FAMILIES
 from vidmem._models.generation.detector_records import DETECTORS

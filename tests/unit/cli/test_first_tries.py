@@ -5,7 +5,7 @@ import pickle
 import pytest
 
 from vidmem._cli.arguments import COMMANDS, TASKS, parse, parser
-from vidmem._listing.trainers.possible_steps import possible_steps
+from vidmem._inputs.listing.trainers.possible_steps import possible_steps
 from vidmem._weights.loading import WeightsError
 from vidmem.errors import ClipError, VidmemError
 

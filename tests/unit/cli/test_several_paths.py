@@ -10,11 +10,11 @@ from PIL import Image
 from command_calls import snakemake_call
 from vidmem._cli.arguments import parse
 from vidmem._cli.follow_options import check_follow
-from vidmem._listing.samples.listing import list_made
-from vidmem._workflow.setup import given_sets
-from vidmem._workflow.setup.data_defaults import footage_of
-from vidmem._workflow.setup.folder_audit import completed_config
-from vidmem._workflow.setup.sides import settle
+from vidmem._inputs.listing.samples.listing import list_made
+from vidmem._inputs.setup import given_sets
+from vidmem._inputs.setup.data_defaults import footage_of
+from vidmem._inputs.setup.folder_audit import completed_config
+from vidmem._inputs.setup.sides import settle
 from vidmem.errors import VidmemError
 
 IMAGES = "train/t.png runs/a/0.png runs/b/0.png out/cat.png out/dog.png out/owl.jpg lr=1/0.png results/a/0.png results/b/0.png"

@@ -5,8 +5,8 @@ import pytest
 from vidmem import VidmemError
 from vidmem._config.audit import Audit
 from vidmem._config.completion import over_preset
-from vidmem._workflow.setup.first_pass import with_chosen_first_pass
-from vidmem._workflow.setup.folder_audit import completed_config, with_source_keys
+from vidmem._inputs.setup.first_pass import with_chosen_first_pass
+from vidmem._inputs.setup.folder_audit import completed_config, with_source_keys
 
 EXACT, SMALL = ("sscd-288", "dis", 1000), ("sscd-128", "dis-fast", 220)
 

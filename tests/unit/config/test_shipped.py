@@ -6,7 +6,7 @@ import pytest
 import yaml
 
 from vidmem._config.completion import complete_config, preset_notices
-from vidmem._workflow.setup.folder_audit import audit_of
+from vidmem._inputs.setup.folder_audit import audit_of
 from workflow_helpers import ROOT
 
 TEXTS = {path.name: path.read_text() for path in [ROOT / "config.yaml", *sorted(ROOT.glob("configs/*.yaml"))]} | {

@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from vidmem._invmm.planning.notes import inversion_notes
+from vidmem._workflow.hooks.inversion_notes import inversion_notes
 
 
 @pytest.mark.parametrize(

@@ -5,8 +5,8 @@ from argparse import Namespace
 
 import pytest
 
-from vidmem._workflow.setup.folder_options import OF_MODEL
-from vidmem._workflow.setup.saved_model import model_entry, usual_keys
+from vidmem._inputs.setup.folder_options import OF_MODEL
+from vidmem._inputs.setup.saved_model import model_entry, usual_keys
 
 WAN_5B = {"size": [704, 1280], "frames": 121, "fps": 24, "steps": 50, "guidance": 5}
 COG = {"sample_height": 60, "sample_width": 90, "sample_frames": 49}

@@ -12,10 +12,10 @@ from vidmem._base import store
 from vidmem._base.folder_walk import walk_folder
 from vidmem._base.machine.file_locks import hold_locks
 from vidmem._base.run_marks import is_run
-from vidmem._listing.folders.named_files import walk_source
+from vidmem._inputs.listing.folders.named_files import walk_source
+from vidmem._inputs.setup.given_sets import sample_sets
+from vidmem._inputs.setup.path_words import SEPARATOR, expanded
 from vidmem._run.door import RunFolder, left_out_runs
-from vidmem._workflow.setup.given_sets import sample_sets
-from vidmem._workflow.setup.path_words import SEPARATOR, expanded
 
 ROOT = Path("results/exp1")
 SETTINGS, COPY = ROOT / "audit.yaml", ROOT / ".written.yaml"

@@ -10,13 +10,13 @@ import paper_equations as paper
 from vidmem import metrics
 from vidmem._audit.calibrate import validation
 from vidmem._audit.extract.clip_features import ClipFeatures
-from vidmem._audit.report.clip_rows import without_motion
 from vidmem._audit.search import motion_matches
 from vidmem._audit.search.exact_motion import clip_scores
 from vidmem._audit.search.motion_matches import block_of
 from vidmem._audit.search.scores import own_scores, window_reasons
 from vidmem._metrics.motion_comparison import MotionComparison
 from vidmem._metrics.registry import metric_of
+from vidmem._report.clip_rows import without_motion
 from vidmem._video_paper.exhibits.protocol import RULE, THRESHOLDS, pair_motion
 from vidmem._video_paper.method.flow_measures import flow_features
 from vidmem._video_paper.method.natural_motion import PAPER_FILTER, NaturalMotionFilter

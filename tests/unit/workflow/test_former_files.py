@@ -2,9 +2,9 @@
 
 import pytest
 
-from vidmem._audit.report.exhibits.catalogue import FIGURES, TABLES
+from vidmem._report.exhibits.catalogue import FIGURES, TABLES
+from vidmem._run.outdated_verdict import put_aside_former_files, remove_outdated
 from vidmem._upgrade.exhibits import FORMER_FILES
-from vidmem._workflow.outdated_verdict import put_aside_former_files, remove_outdated
 
 RATES = "tables/memorization_rates.csv"
 FORMER = {"tables/table2_memorization.csv", "tables/table2_memorization.tex", "figures/fig9_copies.svg"}

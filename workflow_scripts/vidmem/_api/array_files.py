@@ -34,7 +34,7 @@ def save_array(value: Any, path: Path, shape: tuple[int, ...]) -> None:
 
     np.save would need a whole copy of a tensor, and its error does not say that the disk is full.
     """
-    from .._datasets.arrays.containers.stored import copied
+    from .._inputs.datasets.arrays.containers.stored import copied
 
     header = {"descr": npy.dtype_to_descr(dtype_of(value)), "fortran_order": False, "shape": tuple(map(int, shape))}
     with open(path, "wb") as file:

@@ -15,19 +15,19 @@ from .._audit.calibrate.thresholds import choose_in_force
 from .._audit.extract.encoder_sources import name_of
 from .._audit.pipeline.folder import RunFolder
 from .._audit.pipeline.listed_videos import sample_videos
-from .._audit.report.coverage import unread_rows
-from .._audit.report.match_rows import matches_table
 from .._base.levels import keys_of_side
 from .._base.reasons import reasons_in
 from .._config.audit import Audit
-from .._datasets.arrays.range_words import range_in_words, range_of_item
-from .._datasets.items.item import without_heading
-from .._datasets.items.places import parse_part
-from .._datasets.layouts import is_still
-from .._listing.folders.tiff_pages import TIFF_PAGES
-from .._listing.source_names import AUTO
+from .._inputs.datasets.arrays.range_words import range_in_words, range_of_item
+from .._inputs.datasets.items.item import without_heading
+from .._inputs.datasets.items.places import parse_part
+from .._inputs.datasets.layouts import is_still
+from .._inputs.listing.folders.tiff_pages import TIFF_PAGES
+from .._inputs.listing.source_names import AUTO
+from .._inputs.setup.data_defaults import footage_of
 from .._metrics.registry import RECOMMENDED_MOTION
-from .._workflow.setup.data_defaults import footage_of
+from .._report.coverage import unread_rows
+from .._report.match_rows import matches_table
 from ..errors import VidmemError
 from .configuring import SAMPLES, ScanOptions, audit_in, is_in_memory, scan_audit, settle_audit, side_keys
 from .in_process import choose_descriptor, has_gpu, listed_samples, saved_result, training_and_settings, working

@@ -15,17 +15,17 @@ from .._config.audit import Audit
 from .._config.completion import over_preset
 from .._config.coverage import why_not_whole
 from .._config.descriptors import AUTO_ON_GPU
-from .._listing.samples.first_frames import checked_folder
-from .._listing.samples.listing import list_made
-from .._listing.source_names import AUTO, CHOICES
-from .._listing.trainers.sample_names import NONE, read_sample_names
+from .._inputs.listing.samples.first_frames import checked_folder
+from .._inputs.listing.samples.listing import list_made
+from .._inputs.listing.source_names import AUTO, CHOICES
+from .._inputs.listing.trainers.sample_names import NONE, read_sample_names
+from .._inputs.setup.first_pass import with_chosen_first_pass
+from .._inputs.setup.folder_audit import audit_of, checked_labels, completed_config
+from .._inputs.setup.inventory import inventory
+from .._inputs.setup.sides import add_keys, settle
+from .._inputs.setup.training_sources import source_lines
+from .._inputs.setup.training_steps import check_sample_names, sample_names_key
 from .._metrics.registry import metrics_of
-from .._workflow.setup.first_pass import with_chosen_first_pass
-from .._workflow.setup.folder_audit import audit_of, checked_labels, completed_config
-from .._workflow.setup.inventory import inventory
-from .._workflow.setup.sides import add_keys, settle
-from .._workflow.setup.training_sources import source_lines
-from .._workflow.setup.training_steps import check_sample_names, sample_names_key
 from ..errors import VidmemError
 from .inputs import APART, many_items, real_items, whole_array
 from .python_objects import is_array, without_labels

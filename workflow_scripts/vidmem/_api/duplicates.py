@@ -24,19 +24,19 @@ from .._base.store import load_csv
 from .._config.audit import Audit
 from .._config.descriptors import AUTO_ON_GPU
 from .._config.other_scale import require_scale
-from .._listing.source_names import AUTO
+from .._inputs.listing.source_names import AUTO
+from .._inputs.setup.duplicate_settings import settings_of_sides
+from .._inputs.setup.first_pass import with_chosen_first_pass
+from .._inputs.setup.folder_audit import completed_config
+from .._inputs.setup.given_paths import is_dataset
+from .._inputs.setup.inventory import inventory
+from .._inputs.setup.sides import add_keys, settle
+from .._inputs.setup.training_sources import source_lines
 from .._tools.duplicates.files import save_duplicates
 from .._tools.duplicates.kept_files import FILES
 from .._tools.duplicates.search import pairs_of_part
 from .._tools.split.files import SPLIT_FILES, save_split, split_folder
 from .._tools.split.side_names import SIDES
-from .._workflow.setup.duplicate_settings import settings_of_sides
-from .._workflow.setup.first_pass import with_chosen_first_pass
-from .._workflow.setup.folder_audit import completed_config
-from .._workflow.setup.given_paths import is_dataset
-from .._workflow.setup.inventory import inventory
-from .._workflow.setup.sides import add_keys, settle
-from .._workflow.setup.training_sources import source_lines
 from ..errors import VidmemError
 from .configuring import labels_setting, training_sources
 from .in_process import choose_descriptor, has_gpu, training_and_settings, working

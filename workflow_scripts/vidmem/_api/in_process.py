@@ -19,8 +19,6 @@ from .._audit.pipeline.folder import RunFolder
 from .._audit.pipeline.listed_videos import training_videos
 from .._audit.pipeline.records import Settings, Video
 from .._audit.pipeline.settings import settings_of
-from .._audit.report.match_rows import matches_table
-from .._audit.report.statement import save_verdict
 from .._base.cache import chosen_cache, using
 from .._base.logs import BAR
 from .._base.machine.devices import Device, torch_device
@@ -29,9 +27,11 @@ from .._base.machine.gpu_driver import visible_gpus
 from .._base.store import save_csv, save_table
 from .._config.audit import Audit
 from .._config.other_scale import check_scale
-from .._listing.corpus import list_corpus
-from .._listing.samples.listing import Made, list_made
-from .._listing.samples.skipped_stages import not_done_for_files
+from .._inputs.listing.corpus import list_corpus
+from .._inputs.listing.samples.listing import Made, list_made
+from .._inputs.listing.samples.skipped_stages import not_done_for_files
+from .._report.match_rows import matches_table
+from .._report.statement import save_verdict
 from .._weights.choice import choose_networks, network_of
 from .._weights.fetch import local_weights
 from .._weights.pinned import Network

@@ -30,13 +30,13 @@ from PIL import Image, ImageSequence
 from .._base.identity import slug
 from .._base.machine.faults import raise_if_machine_fault
 from .._base.machine.system import WINDOWS, legal_name, stand_in
-from .._datasets.items.item import IMAGE_SUFFIXES
-from .._listing.folders.tree import is_hidden, is_packed
-from .._video.files import File, open_content
-from .._video.further_images import has_further_images
-from .._video.images import is_deep, open_picture
-from .._video.tiff_pages import stack_of
-from .._workflow.setup.given_paths import file_around, is_dataset, part_of_file
+from .._inputs.datasets.items.item import IMAGE_SUFFIXES
+from .._inputs.listing.folders.tree import is_hidden, is_packed
+from .._inputs.setup.given_paths import file_around, is_dataset, part_of_file
+from .._inputs.video.files import File, open_content
+from .._inputs.video.further_images import has_further_images
+from .._inputs.video.images import is_deep, open_picture
+from .._inputs.video.tiff_pages import stack_of
 from ..errors import VidmemError
 from .array_files import dtype_of, needing_room, save_array
 from .loaders import whole_loader
@@ -51,8 +51,8 @@ ANIMATED = {"GIF": ".gif", "PNG": ".png", "WEBP": ".webp", "AVIF": ".avif"}
 
 def _no_pixels(shape: tuple[int, ...], dtype: np.dtype, where: str) -> VidmemError:
     """The error for an array that holds no images or videos."""
-    from .._datasets.arrays.layout import SIDE, axes_of
-    from .._listing.arrays.other_data import LATENT_CHANNELS
+    from .._inputs.datasets.arrays.layout import SIDE, axes_of
+    from .._inputs.listing.arrays.other_data import LATENT_CHANNELS
 
     if dtype.kind == "f" and {*shape[-4:-2]}.intersection(LATENT_CHANNELS) and shape[-1] > 4 and shape[-3] != 3:
         hint = "decode latents first"
@@ -126,7 +126,7 @@ def _file_behind(image: Image.Image, where: str) -> tuple[File, str] | None:
 
 def _save(value: Any, stem: Path, where: str) -> None:
     """Put one image or video that is in memory into a folder."""
-    from .._datasets.arrays.layout import axes_of
+    from .._inputs.datasets.arrays.layout import axes_of
 
     if isinstance(value, ImageSequence.Iterator):
         value.im.seek(0)
@@ -165,8 +165,8 @@ def whole_array(value: Any, folder: Path) -> dict[str, Any]:
 
 def _batch(value: Any, folder: Path) -> dict[str, Any]:
     """Keys of a source that is one array. Its layout is that of the same array in a file."""
-    from .._datasets.arrays.containers.stored import StoredArray
-    from .._datasets.arrays.layout import find_layout
+    from .._inputs.datasets.arrays.containers.stored import StoredArray
+    from .._inputs.datasets.arrays.layout import find_layout
 
     shape = tuple(value.shape)
     dtype = dtype_of(value)

@@ -9,10 +9,10 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any
 
-from .._audit.report.flat_metrics import NO_SAMPLES
 from .._base.levels import keys_of_side
+from .._inputs.setup.data_defaults import footage_of
 from .._records.outputs.flat_metrics import GROUP
-from .._workflow.setup.data_defaults import footage_of
+from .._report.flat_metrics import NO_SAMPLES
 from ..errors import VidmemError
 from .configuring import SAMPLES, Keys, ScanOptions, scan_audit, side_keys
 from .held_samples import HeldSamples, SentFile

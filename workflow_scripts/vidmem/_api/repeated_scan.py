@@ -9,10 +9,10 @@ from typing import Any
 from .._audit.growing_audit import GrowingAudit
 from .._config.audit import Audit
 from .._config.descriptors import CHOSEN
-from .._datasets.items.item import file_state
-from .._listing.samples.listing import list_made
+from .._inputs.datasets.items.item import file_state
+from .._inputs.listing.samples.listing import list_made
+from .._inputs.setup.sample_kinds import key_of, kind_of
 from .._weights.pinned import Network
-from .._workflow.setup.sample_kinds import key_of, kind_of
 from .configuring import SAMPLES, Keys, ScanOptions, scan_audit, settle_audit
 from .held_samples import Batch
 from .in_process import choose_descriptor, has_gpu, listed_samples, saved_result, training_and_settings, working

@@ -15,27 +15,27 @@ import cv2
 import numpy as np
 import pandas as pd
 
-from .._audit.report.checkpoints import checkpoints_table
-from .._audit.report.closest_pairs import strongest_of
-from .._audit.report.flat_metrics import flat_metrics
-from .._audit.report.match_rows import NUMBERS, SEED, SEED_TYPE, TEXTS, table_of
-from .._audit.report.outcome import n_copies, overall_answer
-from .._audit.report.phrases import match_sentence
-from .._audit.report.verdict_file import read_verdict
 from .._audit.verify.grades import SCENE
 from .._base.store import CheckedArray, load_csv, load_tables
 from .._config.descriptor_words import DEFAULT_DESCRIPTOR, descriptor_note, is_sscd
 from .._config.descriptors import descriptors_in
-from .._datasets.recording import Recording
+from .._inputs.datasets.recording import Recording
+from .._inputs.video.stored_frames import at_set_size
 from .._metrics.registry import KINDS
 from .._records.match import Match, score_text
 from .._records.verdict import ModelVerdict, Verdict
+from .._report.checkpoints import checkpoints_table
+from .._report.closest_pairs import strongest_of
+from .._report.flat_metrics import flat_metrics
+from .._report.match_rows import NUMBERS, SEED, SEED_TYPE, TEXTS, table_of
+from .._report.outcome import n_copies, overall_answer
+from .._report.phrases import match_sentence
+from .._report.verdict_file import read_verdict
+from .._run.followed_files import WORKING_FOLDER
+from .._run.outdated_verdict import OUTDATED, contradicting_table
 from .._upgrade.caches import remove_old_frames
 from .._upgrade.matches import has_table_of_matches, with_all_columns, with_scored_matches
-from .._video.stored_frames import at_set_size
 from .._weights.pinned import weights_in
-from .._workflow.followed_files import WORKING_FOLDER
-from .._workflow.outdated_verdict import OUTDATED, contradicting_table
 from ..errors import ClipError, VidmemError
 
 PAIRS, HEIGHT = 8, 160

@@ -7,5 +7,5 @@
     decide/      5. which samples are memorized, and the answer on the model
 
 Each of these packages holds the methods of its step, and the module of the same name in pipeline/ runs it over a set of videos.
-report/ tells the result. The steps share align/, footage/, sources/ and keeping/, which compare two files and group them.
+The steps share align/, footage/, sources/ and keeping/, which compare two files and group them.
 """

@@ -12,7 +12,7 @@ import pandas as pd
 from .._base.store import stacked
 from .._config.audit import Audit
 from .._config.schema import Config
-from .._listing.samples.listing import Made
+from .._inputs.listing.samples.listing import Made
 from .calibrate.negatives import seconds_of
 from .calibrate.thresholds import choose_in_force
 from .extract.clip_features import listed_features

@@ -30,18 +30,31 @@ PLANNED = "as planned"
 """Stands for a digest in the process of a job on a cluster: only the main process computes digests."""
 
 
+def script_files(scripts: Path) -> list[Path]:
+    """The scripts of all rules. They lie in one folder for each stage of the Snakefile."""
+    return sorted(path for path in scripts.glob("*/*.py") if path.parent.name != "vidmem")
+
+
+def script_file(scripts: Path, name: str) -> Path:
+    """The script of a name, such as 'decide'. Raises LookupError unless exactly one stage has it."""
+    found = [path for path in scripts.glob(f"*/{name}.py") if path.parent.name != "vidmem"]
+    if len(found) != 1:
+        raise LookupError(f"Expected one script {name}.py in a folder of {scripts}. Got {len(found)}")
+    return found[0]
+
+
 def digest_script(scripts: Path, name: str, *modules: str) -> str:
     """Digest of a script of the workflow, of all library modules that it imports, directly or not, and of the plugins.
 
     Args:
         scripts: folder of the scripts; see library_of.
         name: name of the script, without .py.
-        modules: modules that it imports by their names, such as '_audit/report/exhibits/corpus'.
+        modules: modules that it imports by their names, such as '_report/exhibits/corpus'.
 
     Returns:
         The first twelve hexadecimal digits of a SHA-256.
     """
-    digest, library = hashlib.sha256((scripts / f"{name}.py").read_bytes()), library_of(scripts)
+    digest, library = hashlib.sha256(script_file(scripts, name).read_bytes()), library_of(scripts)
     for module in sorted({*script_modules(scripts, name), *imported_modules(library, modules)}):
         digest.update(_source_digest(f"{library}/{module}.py"))
     digest.update(digest_all_plugins().encode())
@@ -88,7 +101,7 @@ def digest_files(*paths: str) -> str:
 
 @cache
 def digest_packages(*packages: str) -> str:
-    """Digest of all modules in some packages of this library, such as '_datasets', and in the packages below them.
+    """Digest of all modules in some packages of this library, such as '_metrics', and in the packages below them.
 
     It does not depend on where the library lies.
     """
@@ -99,7 +112,7 @@ def digest_packages(*packages: str) -> str:
 
 def script_modules(scripts: Path, name: str) -> list[str]:
     """Library modules that a script imports, directly or not: sorted names such as '_video_paper/method/content'."""
-    library, text = library_of(scripts), (scripts / f"{name}.py").read_text(encoding="utf-8")
+    library, text = library_of(scripts), script_file(scripts, name).read_text(encoding="utf-8")
     named = [_named(library, base.replace(".", "/"), listed) for base, listed in ABSOLUTE.findall(text)]
     return imported_modules(library, itertools.chain(*named))
 
@@ -139,10 +152,9 @@ def imported_packages(scripts: Path) -> set[str]:
     Args:
         scripts: folder of the scripts.
     """
-    files = [*scripts.glob("*.py"), *library_of(scripts).glob("**/*.py")]
-    own = {"vidmem", *(path.stem for path in scripts.glob("*.py"))}
+    files = [*script_files(scripts), *library_of(scripts).glob("**/*.py")]
     named = {name for path in files for name in packages_named_in(path)}
-    return named - own - set(sys.stdlib_module_names)
+    return named - {"vidmem"} - set(sys.stdlib_module_names)
 
 
 def packages_named_in(path: Path) -> set[str]:

@@ -58,7 +58,7 @@ def start_logging(path: Path | str | None, checkout: Path | str, parameters: Map
         return
     from .job_recipes import job_recipe
 
-    library, expected = Path(__file__).resolve().parents[1], library_of(Path(checkout)).resolve()
+    library, expected = Path(__file__).resolve().parents[1], library_of(Path(checkout).parent).resolve()
     if Path(checkout).is_dir() and library != expected:  # scripts of a git source are in no folder
         raise VidmemError(f"the library of the workflow, {expected}", library, "import vidmem", "unset PYTHONPATH")
     write_as(job_recipe(parameters, Path(path)))

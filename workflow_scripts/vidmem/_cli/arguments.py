@@ -13,7 +13,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from functools import cache
 
 from .. import __version__
-from .._workflow.setup.folder_options import (
+from .._inputs.setup.folder_options import (
     POSITIVE,
     READING,
     SCORE,
@@ -22,8 +22,8 @@ from .._workflow.setup.folder_options import (
     add_options,
     add_side_levels,
 )
-from .._workflow.setup.path_words import CONFIGURATIONS as CONFIGURATIONS
-from .._workflow.setup.path_words import with_joined_paths
+from .._inputs.setup.path_words import CONFIGURATIONS as CONFIGURATIONS
+from .._inputs.setup.path_words import with_joined_paths
 from ..errors import VidmemError
 from .cache_command import add_cache_options
 from .gate_options import add_gate_options

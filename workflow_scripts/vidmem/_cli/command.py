@@ -32,14 +32,14 @@ from .._base.machine.system import WINDOWS, as_typed, relative
 from .._config.executor import gpu_limit, submits_jobs
 from .._config.first_look import BRIEF, TOLD_LOADING, VERBOSE, is_of_folders
 from .._config.strict_yaml import read_strictly
-from .._datasets.items.guesses import save_guesses
+from .._inputs.datasets.items.guesses import save_guesses
+from .._inputs.setup.folder_options import OF_MODEL, READING
 from .._records.verdict import ModelVerdict, Verdict
 from .._run.door import RunFolder
+from .._run.outdated_verdict import OUTDATED
 from .._tools.follow.stopping import Stop
 from .._upgrade.caches import remove_old_frames
 from .._workflow.found_gpus import TOLD_GPUS, gpu_line
-from .._workflow.outdated_verdict import OUTDATED
-from .._workflow.setup.folder_options import OF_MODEL, READING
 from .._workflow.snakemake_internals.patches.brief_output import BRIEF_SNAKEMAKE
 from .._workflow.snakemake_internals.patching import are_switched_off
 from ..errors import VidmemError
@@ -182,10 +182,10 @@ def _follow(given: Namespace) -> int:
     stop = Stop()
     with stop.listening(), Start(given) as start:
         gc.disable()  # the imported modules hold no garbage, and every update would search them for it
-        from .._audit.report.outcome import missing_parts
+        from .._inputs.setup.folder_audit import run_of
+        from .._report.outcome import missing_parts
         from .._tools.follow.failing import stops_training
         from .._tools.follow.loop import Follower
-        from .._workflow.setup.folder_audit import run_of
 
         gc.freeze()
         gc.enable()
@@ -236,7 +236,7 @@ def _has_seen_too_little(model: ModelVerdict) -> bool:
 
 def _is_inconclusive(models: Iterable[ModelVerdict]) -> bool:
     """Whether some model is neither cleared nor memorized by content. --fail-on-memorized covers the latter."""
-    from .._audit.report.outcome import overall_answer
+    from .._report.outcome import overall_answer
 
     return any(model["content"]["answer"] != "replays" and overall_answer([model]) != "no evidence" for model in models)
 
@@ -357,7 +357,7 @@ def snakemake_arguments(given: Namespace, start: Start) -> list[str]:
         getattr(given, name, None) is not None
         for name in ("training", "generated", "model", "held_out", "first_frames", "name", *of_folders)
     ):
-        from .._workflow.setup.folder_audit import run_of, write_configuration
+        from .._inputs.setup.folder_audit import run_of, write_configuration
 
         own = str(write_configuration(given, rest, start.open(run_of(given))))
         configurations = [own, *(path for path in configurations if path != own)]
@@ -419,8 +419,8 @@ def _is_target(word: str) -> bool:
 
 def _with_labels(given: Namespace, file: Path, start: Start) -> list[str]:
     """The setting that --labels stands for. A configuration that the command has written keeps it in place of that."""
-    from .._workflow.setup.folder_audit import checked_labels, labels_section
-    from .._workflow.setup.user_edits import save_configuration
+    from .._inputs.setup.folder_audit import checked_labels, labels_section
+    from .._inputs.setup.user_edits import save_configuration
 
     if is_of_folders(file):
         folder = start.open(RunFolder(file.parent.resolve() if _is_alias(file.parent) else file.parent))
@@ -436,7 +436,7 @@ def _with_labels(given: Namespace, file: Path, start: Start) -> list[str]:
 
 def _duplicates_configuration(given: Namespace, start: Start) -> str:
     """The configuration that `duplicates` or `split` was given in place of a folder, or else the one that is written for it."""
-    from .._workflow.setup.duplicate_settings import run_of_sets, write_settings
+    from .._inputs.setup.duplicate_settings import run_of_sets, write_settings
 
     if not given.subject.endswith((".yaml", ".yml")):
         if given.command == "split" and not given.out:

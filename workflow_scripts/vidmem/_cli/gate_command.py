@@ -17,7 +17,7 @@ from .._base.json_objects import read_object
 from .._base.machine.faults import MachineError
 from .._config.gate_limits import with_limits
 from .._config.schema import fill_defaults
-from .._workflow.outdated_verdict import contradicting_table
+from .._run.outdated_verdict import contradicting_table
 from ..errors import VidmemError
 from .follow_options import CORES
 from .gate_options import configuration_schema, given_limits
@@ -73,7 +73,7 @@ def compare_results(given: Namespace, new: str) -> int:
     Raises:
         VidmemError: a wrong limit, an option that only an audit can follow, or verdicts that cannot be compared.
     """
-    from .._audit.report.verdict_file import read_verdict
+    from .._report.verdict_file import read_verdict
     from .._tools.gate.record import gate_record, with_note
     from .._tools.gate.text import gate_text
 

@@ -13,10 +13,10 @@ from typing import TYPE_CHECKING
 
 from .._base.json_objects import read_object
 from .._base.machine.installed import require
+from .._inputs.setup.folder_options import COUNT, OF_MODEL, PROMPTING, READING, SETTINGS
 from .._invmm.call.options import Options
 from .._models.named_function import split_name
 from .._run.door import RESULTS, RunFolder
-from .._workflow.setup.folder_options import COUNT, OF_MODEL, PROMPTING, READING, SETTINGS
 from ..errors import VidmemError
 
 if TYPE_CHECKING:
@@ -86,8 +86,8 @@ def run_invert_command(given: argparse.Namespace) -> int:
         VidmemError: see vidmem.invert.
     """
     require("vidmem invert")
+    from .._inputs.setup.folder_audit import name_of
     from .._invmm.call.labels import label_of
-    from .._workflow.setup.folder_audit import name_of
 
     label = label_of(given.model, given.adapter or ())
     name = name_of(given.name or f"invmm-{label}-{Path(given.items).resolve().stem}")
@@ -104,7 +104,7 @@ def run_invert_command(given: argparse.Namespace) -> int:
 
 def _with_stored_options(given: argparse.Namespace, label: str, file: Path) -> argparse.Namespace:
     """The options, with the stored value of each that is left out. Those of another model would not fit."""
-    from .._workflow.setup.kept_options import name_kept
+    from .._inputs.setup.kept_options import name_kept
 
     stored = read_object(file)
     keys = KEPT if stored.get("model") == label else ()

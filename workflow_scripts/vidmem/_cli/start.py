@@ -6,7 +6,7 @@ import re
 from argparse import Namespace
 from contextlib import ExitStack
 
-from .._datasets.items.guesses import share_guesses
+from .._inputs.datasets.items.guesses import share_guesses
 from .._run.door import RunFolder
 
 DRY_RUN = re.compile(r"--dry(-?run)?|-[pkfFqt]*n\w*")
@@ -48,7 +48,7 @@ class Start(ExitStack):
 
     def _undo_unused_settings(self, folder: RunFolder) -> None:
         """The settings of a run stay those of its results. A run without results takes any, also from a dry run."""
-        from .._workflow.setup.folder_audit import has_results
+        from .._inputs.setup.folder_audit import has_results
 
         if not self._keeps_settings and has_results(folder.root):
             folder.undo_settings()

@@ -12,7 +12,7 @@ import cv2
 import numpy as np
 
 from .._base.machine.faults import suppress_file_faults
-from .._video.crops import WHOLE, Box, cropped, likeness
+from .._inputs.video.crops import WHOLE, Box, cropped, likeness
 
 SIDE = 64
 """Pictures are compared at this size."""

@@ -2,7 +2,7 @@
 
 Released files spell some fields otherwise. A field's declaration names these spellings, and only the functions of this module
 use them. To add a column to tables/matches.csv, declare a field with `csv`. It takes the value of the column of the same name
-in the table of findings, unless _audit/report/match_rows.py computes one. The data of the report page gets it, too.
+in the table of findings, unless _report/match_rows.py computes one. The data of the report page gets it, too.
 A number that may be missing has the default None.
 """
 

@@ -30,8 +30,8 @@ from .._api.results import Result, strongest_first
 from .._base.levels import checked_levels
 from .._base.seeding import seed_of, torch_stream
 from .._base.store import load_csv, save_csv
-from .._listing.own_clips import listed_clips
-from .._listing.source_names import AUTO
+from .._inputs.listing.own_clips import listed_clips
+from .._inputs.listing.source_names import AUTO
 from .._models.borrowing import borrowed, check_pipeline
 from .._models.denoising.dry_runs import undisturbed
 from .._models.generation.adapter import out_of_memory

@@ -7,11 +7,11 @@ from pathlib import Path
 
 import pandas as pd
 
-from .._audit.report.match_rows import COLUMNS, FLAGS, NUMBERS, SEED, SEED_TYPE, table_of
 from .._base.store import load_table
 from .._metrics.registry import KINDS
 from .._records.match import Match
 from .._records.verdict import Verdict
+from .._report.match_rows import COLUMNS, FLAGS, NUMBERS, SEED, SEED_TYPE, table_of
 
 SCORED = ["model", "kind", "generated_id"]
 """The columns that tell the matches of 0.1.0 apart: it has one for each sample and kind."""

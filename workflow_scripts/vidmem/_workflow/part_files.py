@@ -10,13 +10,13 @@ from pathlib import Path
 
 from .._base.formula_text import guard_text
 from .._base.store import save_text, writing
-from .._datasets.items.item import Item, file_state, readable
-from .._datasets.layouts import LAYOUTS, is_still
-from .._listing.corpus import listed_items
-from .._listing.fraction import count_left_out, is_partial
-from .._listing.hub_datasets import located
+from .._inputs.datasets.items.item import Item, file_state, readable
+from .._inputs.datasets.layouts import LAYOUTS, is_still
+from .._inputs.listing.corpus import listed_items
+from .._inputs.listing.fraction import count_left_out, is_partial
+from .._inputs.listing.hub_datasets import located
+from .._inputs.video.reader import lengths_of
 from .._records.outputs.tools import PART
-from .._video.reader import lengths_of
 
 COLUMNS = tuple(PART.names)
 

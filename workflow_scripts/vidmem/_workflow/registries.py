@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from .._datasets.layouts import LAYOUTS
+from .._inputs.datasets.layouts import LAYOUTS
 from .._metrics.registry import aligning_metrics, metrics_of
 from .._models.families.records import official_families
 from .._models.generation.detector_records import baselines

@@ -32,8 +32,8 @@ from .._base.reasons import REASON_COLUMNS, Code, code_of, reasons_in
 from ..errors import ClipError
 
 if TYPE_CHECKING:
-    from .._datasets.items.item import Item
-    from .._datasets.reading import Wanted
+    from .._inputs.datasets.items.item import Item
+    from .._inputs.datasets.reading import Wanted
 
 DECODERS = {"av": "av", "PIL": "pillow", "pillow_heif": "pillow-heif", "cv2": "opencv-python-headless", "tifffile": "tifffile"}
 """Module that decodes or resizes footage -> its distribution."""
@@ -67,8 +67,8 @@ def last_change(path: str | None) -> int:
 def is_replaced(table: str) -> bool:
     """Whether a video that was searched whole has another fingerprint now. Only files with a later ctime are opened."""
     from .._base.store import load_table
-    from .._datasets.items.places import files_of
-    from .._datasets.recording import Recording
+    from .._inputs.datasets.items.places import files_of
+    from .._inputs.datasets.recording import Recording
 
     for video in filter(None, map(Recording.of_provenance, load_table(table).get("provenance", ()))):
         with suppress_file_faults(OSError, ClipError):  # a file that is gone changes the digest of its shard
@@ -114,15 +114,15 @@ def cause_of_failure(failure: tuple[str, str]) -> str:
 
 def corpus_files(corpus: dict, work: Iterable[tuple[dict, Item]]) -> Iterator[tuple[Item, Wanted]]:
     """Items of a shard of a corpus, each with what is read of it."""
-    from .._datasets.reading import wanted_of
+    from .._inputs.datasets.reading import wanted_of
 
     return ((item, wanted_of(corpus, source)) for source, item in work)
 
 
 def sample_files(name: str, model: dict) -> list[tuple[Item, Wanted]]:
     """Items of a model whose samples were generated elsewhere, each with what is read of it."""
-    from .._listing.samples.listing import list_made
-    from .._listing.samples.reading import wanted_of_model
+    from .._inputs.listing.samples.listing import list_made
+    from .._inputs.listing.samples.reading import wanted_of_model
 
     wanted = wanted_of_model(model)
     return [(made.item, wanted) for made in list_made(name, model)]
@@ -130,7 +130,7 @@ def sample_files(name: str, model: dict) -> list[tuple[Item, Wanted]]:
 
 def is_read_otherwise(failures: Failures, files: Iterable[tuple[Item, Wanted]]) -> bool:
     """Whether one of the failed clips gets another status now. A file that has vanished changes nothing."""
-    from .._datasets.reading import read_items
+    from .._inputs.datasets.reading import read_items
 
     for item, wanted in files:
         status, reason = failures.get(item.clip_id, ("", ""))

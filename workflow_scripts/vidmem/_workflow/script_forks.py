@@ -52,7 +52,7 @@ _OF_FOLDERS = (
     "vidmem._audit.pipeline.calibrate",
 )
 """What a run without a model loads. Few of its jobs need any of the others, and the answer on content needs none."""
-EXHIBITS = "vidmem._audit.report.exhibits.run"
+EXHIBITS = "vidmem._report.exhibits.run"
 """Module of this library behind most short scripts. It takes as long as theirs to load, for it looks for fonts."""
 NETWORKS = (
     "torch", "diffusers.guiders", "diffusers.models.unets.unet_3d_condition", "diffusers.pipelines.ddpm.pipeline_ddpm",

@@ -8,7 +8,7 @@ import numpy as np
 import pandas as pd
 import pytest
 
-from make_controls import make_controls
+from features.make_controls import make_controls
 from search_corpus import flows, save_corpus
 from vidmem._audit.calibrate.control_plan import STAGED, plan_controls, staged_pairs, unrelated_pairs
 from vidmem._audit.calibrate.controls import (

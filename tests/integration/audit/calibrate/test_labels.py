@@ -7,11 +7,11 @@ import pytest
 
 from scored_corpus import COMPARISON, load_footage, small_corpus
 from vidmem._audit.calibrate.labels import label_scores, name_by_set, read_labels
-from vidmem._audit.report.exhibits.labels import label_table
-from vidmem._audit.report.exhibits.validation import VALIDATION_COLUMNS
 from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._base.statistics import IntervalRule
 from vidmem._metrics.registry import METRICS
+from vidmem._report.exhibits.labels import label_table
+from vidmem._report.exhibits.validation import VALIDATION_COLUMNS
 from vidmem._video_paper.method.content import gsscd
 from vidmem.errors import VidmemError
 

@@ -24,8 +24,8 @@ from vidmem._audit.pipeline.search import NO_MATCHES, closest_keyframes
 from vidmem._audit.search.references import OpenReferences
 from vidmem._base.cache import Cache, using
 from vidmem._base.clip_shards import ClipShards
-from vidmem._datasets import reading
-from vidmem._listing.corpus import list_corpus
+from vidmem._inputs.datasets import reading
+from vidmem._inputs.listing.corpus import list_corpus
 from vidmem.errors import ClipError
 
 PRESET = "sscd-mixup-288"

@@ -11,7 +11,7 @@ from narrow_domains import digit
 from vidmem._audit.extract.descriptors import PRESETS, describe_frames, load_encoder
 from vidmem._audit.extract.plain_pictures import cards, gradients, grain, plain_descriptors, shows_figure, without_plain
 from vidmem._base.store import writing
-from vidmem._video.information import why_empty
+from vidmem._inputs.video.information import why_empty
 from vidmem._video_paper.method.content import gsscd, vsscd
 
 PHOTOGRAPHS = ("astronaut", "coffee", "rocket", "chelsea", "camera", "coins", "moon", "brick", "grass", "gravel", "page")

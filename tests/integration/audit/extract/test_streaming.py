@@ -6,8 +6,8 @@ import pytest
 from vidmem._audit.extract import writers
 from vidmem._base.shards import load_shards, save_shards
 from vidmem._base.store import load_array, load_table
-from vidmem._datasets.reading import read_clips
-from vidmem._listing.corpus import list_corpus
+from vidmem._inputs.datasets.reading import read_clips
+from vidmem._inputs.listing.corpus import list_corpus
 
 FLOW = {"estimator": "dis", "side": 128, "grid": 16}
 

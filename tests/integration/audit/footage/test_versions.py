@@ -19,8 +19,8 @@ from vidmem._audit.footage.shared_footage import shared_footage
 from vidmem._audit.footage.traits import links_on
 from vidmem._audit.footage.versions import compare_versions
 from vidmem._audit.sources.relations import link_between
-from vidmem._datasets.recent_frames import holding_frames
-from vidmem._datasets.recording import Recording, content_fingerprint
+from vidmem._inputs.datasets.recent_frames import holding_frames
+from vidmem._inputs.datasets.recording import Recording, content_fingerprint
 
 pytestmark = pytest.mark.usefixtures("each_image_once")
 

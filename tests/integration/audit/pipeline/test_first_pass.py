@@ -21,15 +21,15 @@ from vidmem._audit.pipeline.records import Corpus, Flow, Queries, Settings
 from vidmem._audit.pipeline.search import search
 from vidmem._audit.search.references import OpenReferences
 from vidmem._base.cache import Cache, using
-from vidmem._datasets import recent_frames
-from vidmem._datasets.items.item import Item, Place
-from vidmem._datasets.reading import Wanted
-from vidmem._datasets.recording import Recording
+from vidmem._inputs.datasets import recent_frames
+from vidmem._inputs.datasets.items.item import Item, Place
+from vidmem._inputs.datasets.reading import Wanted
+from vidmem._inputs.datasets.recording import Recording
+from vidmem._inputs.setup.first_pass import first_pass_by_size
 from vidmem._metrics.background import fit_background
 from vidmem._metrics.cofs import COFS
 from vidmem._metrics.motion_comparison import MotionComparison
 from vidmem._metrics.motion_rule import MotionRule
-from vidmem._workflow.setup.first_pass import first_pass_by_size
 
 CORPUS = {"frames": 16, "size": [96, 96], "min_information": 0}
 SOURCE = {"fps": 8, "fit": "crop"}

@@ -10,17 +10,17 @@ from captioned_clips import build_index, clip_table, clusters_of
 from vidmem._audit.pipeline.curation import caption_tiles, links, pooling
 from vidmem._audit.pipeline.curation.clusters import Clusters
 from vidmem._audit.pipeline.curation.signals import curated_parts, signal_parts
-from vidmem._audit.report.exhibits.prompt_card import COUNTED, prompt_card
 from vidmem._audit.search.references import ReferenceShards
 from vidmem._base import table_parts
 from vidmem._base.store import load_table, save_array, save_table, save_table_parts
 from vidmem._base.table_parts import StoredParts
-from vidmem._datasets.items.item import shard_of_clip
+from vidmem._inputs.datasets.items.item import shard_of_clip
 from vidmem._models.prompts import near_duplicates
 from vidmem._models.prompts.audit_prompts import prompts_of_corpus, prompts_of_shards
 from vidmem._models.prompts.caption_ranks import MOST_DUPLICATES, curated_ranks
 from vidmem._models.prompts.curation import curate, static_signals
 from vidmem._models.prompts.prompt_lists import load_named_lists
+from vidmem._report.exhibits.prompt_card import COUNTED, prompt_card
 
 DIMENSION = 512
 SIMILARITY = 0.65

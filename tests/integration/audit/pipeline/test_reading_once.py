@@ -20,12 +20,12 @@ from vidmem._audit.pipeline.records import Flow, Settings, Video
 from vidmem._audit.search.span_reader import SpanReader
 from vidmem._base.cache import Cache, Entry, using
 from vidmem._base.machine.threads import in_order
-from vidmem._datasets.formats import archives
-from vidmem._datasets.items.item import Item, Place
-from vidmem._datasets.reading import Wanted, read_clips, read_item
-from vidmem._datasets.recording import Recording
-from vidmem._video import reader
-from vidmem._video.reels import decoding_once
+from vidmem._inputs.datasets.formats import archives
+from vidmem._inputs.datasets.items.item import Item, Place
+from vidmem._inputs.datasets.reading import Wanted, read_clips, read_item
+from vidmem._inputs.datasets.recording import Recording
+from vidmem._inputs.video import reader
+from vidmem._inputs.video.reels import decoding_once
 
 CORPUS = {"frames": 16, "size": [96, 96], "min_information": 0}
 SOURCE, WANTED = {"fps": 8, "fit": "crop"}, Wanted(16, (96, 96), 8, "crop")

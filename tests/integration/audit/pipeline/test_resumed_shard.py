@@ -7,17 +7,17 @@ from pathlib import Path
 import numpy as np
 import pytest
 
-from extract_features import extract_from_files, stored_videos
+from features.extract_features import extract_from_files, stored_videos
 from footage import write_video
-from read_corpus import read_corpus
+from inputs.read_corpus import read_corpus
 from vidmem._audit.extract.scale import SSCD_SCALE
 from vidmem._audit.pipeline import resumed_shard
 from vidmem._audit.pipeline.files import extract_shard
 from vidmem._audit.pipeline.records import Flow, Settings
 from vidmem._audit.pipeline.resumed_shard import ShardJob
-from vidmem._listing.corpus import list_source
-from vidmem._listing.kept_listing import KeptListing
-from vidmem._video.reader import Video
+from vidmem._inputs.listing.corpus import list_source
+from vidmem._inputs.listing.kept_listing import KeptListing
+from vidmem._inputs.video.reader import Video
 
 VIDEOS = 10
 

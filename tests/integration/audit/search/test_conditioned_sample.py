@@ -9,7 +9,7 @@ from PIL import Image
 from conditioned_models import camera
 from long_videos import resized, seconds
 from vidmem._audit.search.conditioned_sample import ConditionedSample, conditioned_samples
-from vidmem._datasets.recording import Recording
+from vidmem._inputs.datasets.recording import Recording
 
 
 @pytest.mark.parametrize(

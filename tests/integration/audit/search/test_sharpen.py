@@ -7,7 +7,7 @@ import pytest
 from part_pictures import described, textured
 from vidmem._audit.calibrate.region_controls import INSETS, PARTS, part_copy, restyled
 from vidmem._audit.search.sharpen import ALIGNED, aligned_regions, climb, sharpened_match
-from vidmem._video.regions import FRAME, Box, cut_region, overlap_of, region_boxes
+from vidmem._inputs.video.regions import FRAME, Box, cut_region, overlap_of, region_boxes
 
 
 @pytest.mark.parametrize("control", [*INSETS, *PARTS])

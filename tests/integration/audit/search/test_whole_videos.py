@@ -17,9 +17,9 @@ from vidmem._audit.pipeline.search import search
 from vidmem._audit.search import motion_matches
 from vidmem._audit.search.references import OpenReferences
 from vidmem._base.clip_table import clip_row
-from vidmem._datasets.items.item import Item, Place
-from vidmem._datasets.reading import Wanted, read_item
-from vidmem._datasets.recording import Recording
+from vidmem._inputs.datasets.items.item import Item, Place
+from vidmem._inputs.datasets.reading import Wanted, read_item
+from vidmem._inputs.datasets.recording import Recording
 from vidmem._metrics.motion_rule import MotionRule
 from vidmem._video_paper.method.flow_measures import flow_features
 

@@ -11,7 +11,7 @@ from vidmem._audit.footage.frame_by_frame import second_look
 from vidmem._audit.verify.agreement import pixels_agree
 from vidmem._audit.verify.copies import judge_pair
 from vidmem._audit.verify.pairs import Pair
-from vidmem._datasets.recent_frames import holding_frames
+from vidmem._inputs.datasets.recent_frames import holding_frames
 
 SIDE = 128
 

@@ -18,7 +18,7 @@ from vidmem._audit.pipeline.search import search
 from vidmem._audit.pipeline.verify import verify
 from vidmem._audit.search.scan_plan import ScanPlan, scanning
 from vidmem._audit.verify.grades import HELD_OUT, LEFT_OUT, OTHER_MOMENT
-from vidmem._datasets.recording import Recording
+from vidmem._inputs.datasets.recording import Recording
 from vidmem.errors import ClipError
 
 pytestmark = pytest.mark.usefixtures("each_image_once")

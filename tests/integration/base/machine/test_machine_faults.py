@@ -127,18 +127,18 @@ def test_work_goes_on_when_no_further_thread_starts(monkeypatch, most):
 BROAD = re.compile(r"\b(Exception|OSError|RuntimeError|MemoryError|FFmpegError|FAULTS|cv2\.error|ArrowException)\b")
 CHECKS = re.compile(r"raise_if_machine_fault|raise_unless_damage|_check_machine|can_allocate|raise$|raise VidmemError", re.M)
 RECORD_NOTHING = {
-    "_datasets/items/guesses.py",
-    "_listing/kept_listing.py",
-    "_listing/listing_files.py",
+    "_inputs/datasets/items/guesses.py",
+    "_inputs/listing/kept_listing.py",
+    "_inputs/listing/listing_files.py",
     "_tools/split/copying.py",
     "_tools/split/folder.py",
     "_audit/extract/plain_pictures.py",
 }
 """Modules whose handlers guard files of our own, and give no file a status."""
 STEPS = [f"_audit/{name}" for name in "align extract search verify calibrate decide footage keeping pipeline".split()]
-STEPS += ["_video", "_datasets", "_listing", "_metrics", "_video_paper/method"]
+STEPS += ["_inputs/video", "_inputs/datasets", "_inputs/listing", "_metrics", "_video_paper/method"]
 STEPS += ["_tools/duplicates", "_tools/split", "_tools/gate"]
-READ_FOOTAGE = [*(f"{package}/**/*.py" for package in STEPS), "_base/folder_walk.py", "_audit/report/*.py"]
+READ_FOOTAGE = [*(f"{package}/**/*.py" for package in STEPS), "_base/folder_walk.py", "_report/*.py"]
 
 
 def test_whatever_catches_errors_of_footage_asks_about_the_machine(root):

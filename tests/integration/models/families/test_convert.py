@@ -135,7 +135,7 @@ def test_published_sizes_run(layout):
 
 
 def test_the_script_converts(tmp_path, base):
-    from convert_model import convert_model
+    from inputs.convert_model import convert_model
 
     settings = settings_of("lavie", tmp_path) | {"base": str(base), "base_revision": None}
     convert_model(settings, tmp_path / "converted")
@@ -149,7 +149,7 @@ SHELVES = ("unet", "safety_checker", "feature_extractor", "scheduler")
 
 
 def test_of_a_base_on_the_hub_its_parts_are_fetched_and_are_enough(tmp_path, base, monkeypatch):
-    from convert_model import convert_model
+    from inputs.convert_model import convert_model
 
     repository, snapshot = shutil.copytree(base, tmp_path / "repository"), tmp_path / "snapshot"
     for part in SHELVES:

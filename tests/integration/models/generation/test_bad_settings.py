@@ -14,11 +14,11 @@ from checkpoints import save_checked
 from refusals import IMAGE, VIDEO, refused
 from sampling import REQUESTS, generate, samples_of
 from vidmem._models import loading, placement
+from vidmem._models.fitting.model_sizes import check_saved_frames, check_saved_size
 from vidmem._models.generation.adapter import GenerationSpec, PipelineAdapter, Request
 from vidmem._models.generation.output import as_frames
 from vidmem._models.loading import load_pipeline
 from vidmem._models.pipeline_classes import pipeline_class
-from vidmem._workflow.preflight.model_sizes import check_saved_frames, check_saved_size
 
 
 def test_a_call_that_takes_no_seed_is_refused(spec_of, monkeypatch):

@@ -15,7 +15,7 @@ from sklearn.metrics import roc_auc_score
 
 from first_steps import first_steps
 from guidance_cases import INTERVAL, guidance_table, probe_rows, some_prompts
-from vidmem._audit.report.exhibits.detection import detection_roc
+from vidmem._base.spans import Span
 from vidmem._models.generation.adapter import GenerationSpec, PipelineAdapter, Request
 from vidmem._models.generation.attention import CrossAttention
 from vidmem._models.generation.detector_records import (
@@ -28,6 +28,7 @@ from vidmem._models.generation.detector_records import (
 )
 from vidmem._models.generation.guidance import GuidancePass, guidance_magnitudes
 from vidmem._models.generation.readings import AttentionQuantities, probing
+from vidmem._report.exhibits.detection import detection_roc
 from vidmem._video_paper.detection.evaluation import (
     Calls,
     as_table,
@@ -36,7 +37,6 @@ from vidmem._video_paper.detection.evaluation import (
     planted_cases,
     prompt_magnitudes,
 )
-from vidmem._workflow.estimate.spans import Span
 from vidmem._workflow.estimate.workload import probe_calls
 from vidmem._workflow.registries import registered_names
 

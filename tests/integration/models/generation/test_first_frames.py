@@ -14,9 +14,9 @@ from vidmem._audit.extract.indexing import indexed_rows
 from vidmem._audit.extract.scale import SSCD_SCALE
 from vidmem._base.clip_table import clip_table
 from vidmem._base.store import save_array, save_table
-from vidmem._datasets.clip_frames import Frames
-from vidmem._datasets.reading import read_clips, wanted_of
-from vidmem._listing.corpus import each_item
+from vidmem._inputs.datasets.clip_frames import Frames
+from vidmem._inputs.datasets.reading import read_clips, wanted_of
+from vidmem._inputs.listing.corpus import each_item
 from vidmem._models.generation.adapter import PipelineAdapter, Request
 from vidmem._models.generation.shard import first_frames
 

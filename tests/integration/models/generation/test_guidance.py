@@ -329,7 +329,7 @@ def test_guidance_that_is_no_number_is_a_failure(adapter_of):
 
 def test_the_log_of_a_shard_names_the_prompts_without_a_probe(adapter_of, tmp_path, monkeypatch, caplog):
     """They have no rows, and the tables count them among the prompts without guidance."""
-    import probe_guidance
+    from generation import probe_guidance
     from vidmem._base.store import load_table, save_table
 
     adapter = adapter_of(guidance=3.0)

@@ -6,11 +6,11 @@ import logging
 import pandas as pd
 import pytest
 
-from vidmem._audit.report.exhibits.prompt_card import prompt_card
 from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._models.prompts.audit_prompts import prompts_of_file, prompts_of_shards
 from vidmem._models.prompts.caption_ranks import curated_ranks, ranks_by_duplicates, ranks_by_repeats
 from vidmem._models.prompts.curation import curate, static_signals
+from vidmem._report.exhibits.prompt_card import prompt_card
 
 
 def corpus(lost="gone"):

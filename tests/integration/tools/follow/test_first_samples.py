@@ -7,10 +7,10 @@ import pytest
 from PIL import Image
 
 from vidmem._cli.arguments import parse
+from vidmem._inputs.setup.folder_audit import run_of
 from vidmem._tools.follow.arrivals import Arrivals
 from vidmem._tools.follow.loop import Follower
 from vidmem._tools.follow.stopping import Stop
-from vidmem._workflow.setup.folder_audit import run_of
 from vidmem.errors import VidmemError
 
 

@@ -7,8 +7,8 @@ import pytest
 
 from gate_verdicts import FEW, MANY, rows, verdict
 from refusals import refused
-from vidmem._audit.report.verdict_file import read_verdict
 from vidmem._records.verdict import METHOD
+from vidmem._report.verdict_file import read_verdict
 from vidmem._tools.gate.comparable import check_comparable, paired_models
 from vidmem._tools.gate.comparison import compare_verdicts
 

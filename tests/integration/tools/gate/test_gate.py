@@ -272,7 +272,7 @@ def test_an_older_audit_that_saw_little_is_no_yardstick():
 
 
 def test_the_script_fails_and_writes_what_it_found(root, tmp_path):
-    spec = importlib.util.spec_from_file_location("gate", root / "workflow_scripts/gate.py")
+    spec = importlib.util.spec_from_file_location("gate", root / "workflow_scripts/on_request/gate.py")
     script = importlib.util.module_from_spec(spec)
     spec.loader.exec_module(script)
     for name, content in (("now", MANY), ("before", FEW)):

@@ -4,11 +4,11 @@ import pytest
 from PIL import Image
 
 from refusals import refused
-from vidmem._audit.report import digests
 from vidmem._base.clip_table import clip_table
 from vidmem._config.completion import complete_config
-from vidmem._datasets.reading import read_clips
-from vidmem._listing.corpus import each_item
+from vidmem._inputs.datasets.reading import read_clips
+from vidmem._inputs.listing.corpus import each_item
+from vidmem._report import digests
 from vidmem._tools.gate.same_corpus import check_corpus
 
 

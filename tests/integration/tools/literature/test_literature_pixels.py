@@ -9,13 +9,13 @@ from PIL import Image
 
 from vidmem._base.clip_shards import ClipShards
 from vidmem._base.clip_table import clip_table
-from vidmem._datasets.reading import read_clips
-from vidmem._listing.corpus import each_item
-from vidmem._listing.samples.listing import list_made
-from vidmem._listing.samples.reading import read_made
+from vidmem._inputs.datasets.reading import read_clips
+from vidmem._inputs.listing.corpus import each_item
+from vidmem._inputs.listing.samples.listing import list_made
+from vidmem._inputs.listing.samples.reading import read_made
+from vidmem._inputs.setup.folder_audit import audit_of, completed_config
+from vidmem._inputs.setup.sides import add_keys, settle
 from vidmem._tools.literature import pixels
-from vidmem._workflow.setup.folder_audit import audit_of, completed_config
-from vidmem._workflow.setup.sides import add_keys, settle
 from volumes import save_slices, volume
 
 SAMPLES = pixels.Side("generated", "samples")

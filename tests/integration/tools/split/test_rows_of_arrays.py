@@ -8,7 +8,7 @@ import pytest
 from array_files import WRITERS, cifar_python_bytes, idx_bytes, npy_bytes, npz_bytes, tar_bytes, zip_bytes
 from trainer_folders import animated, fill, footage, view
 from training_sets import examples_in, split_set, tables_of
-from vidmem._datasets.contents import glimpses
+from vidmem._inputs.datasets.contents import glimpses
 from vidmem._tools.duplicates.kept_files import save_kept_files
 
 TRAINING = np.stack([view(row, 32, 32) for row in range(4)])

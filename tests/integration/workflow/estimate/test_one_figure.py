@@ -3,14 +3,14 @@
 import pytest
 import yaml
 
+from vidmem._base.spans import Span
 from vidmem._config.completion import complete_config
+from vidmem._inputs.setup import counting
 from vidmem._invmm.planning.cost import inversion_calls
 from vidmem._models.families.records import family_pipelines, official_call
 from vidmem._workflow.estimate.cost import estimate_audit
 from vidmem._workflow.estimate.output import estimate_record, estimate_text
 from vidmem._workflow.estimate.sizes import size_audit
-from vidmem._workflow.estimate.spans import Span
-from vidmem._workflow.sizing import counting
 from vidmem._workflow.sizing.sharding import shard_audit
 from vidmem._workflow.sizing.table import cost_table
 from workflow_helpers import ROOT

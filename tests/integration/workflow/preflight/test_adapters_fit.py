@@ -5,7 +5,7 @@ import pytest
 from safetensors.numpy import save_file
 
 from refusals import refused
-from vidmem._workflow.preflight.model_sizes import check_adapters, check_network
+from vidmem._models.fitting.model_sizes import check_adapters, check_network
 
 
 @pytest.fixture

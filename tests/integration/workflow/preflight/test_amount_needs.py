@@ -183,8 +183,8 @@ def test_a_copy_of_other_weights_is_told(tiny, schema, tmp_path):
 
 
 def test_a_long_list_of_one_split_is_not_read_to_its_end(lacking, tmp_path, monkeypatch):
-    monkeypatch.setattr("vidmem._workflow.sizing.counting.FIRST_ITEMS", 10)
-    monkeypatch.setattr("vidmem._workflow.sizing.counting.LISTED_ITEMS", 10)
+    monkeypatch.setattr("vidmem._inputs.setup.counting.FIRST_ITEMS", 10)
+    monkeypatch.setattr("vidmem._inputs.setup.counting.LISTED_ITEMS", 10)
     rows = "".join(f"{number},a ball\n" for number in range(50))
     (tmp_path / "train.csv").write_text(f"videoid,name\n{rows}a,damaged,last,line\n")
     (tmp_path / "val.csv").write_text("videoid,name\n99,a wall\n")
@@ -197,7 +197,7 @@ def test_a_long_list_of_one_split_is_not_read_to_its_end(lacking, tmp_path, monk
 
 
 def test_an_approximate_count_refuses_no_corpus(lacking, tmp_path, monkeypatch):
-    monkeypatch.setattr("vidmem._workflow.sizing.counting.FIRST_ITEMS", 10)
+    monkeypatch.setattr("vidmem._inputs.setup.counting.FIRST_ITEMS", 10)
     monkeypatch.setattr("vidmem._workflow.preflight.amount_needs.LISTED_ITEMS", 10)
     rows = "".join(f"{number}.mp4,a ball,member\n" for number in range(50))
     (tmp_path / "clips.csv").write_text(f"path,caption,split\n{rows}last.mp4,a wall,heldout\n")

@@ -10,12 +10,12 @@ import yaml
 
 from output_layouts import check_keys
 from preflight_cases import CALL, SCHEMA, SCRIPTS
+from vidmem._base.needs import SECTIONS, Need
 from vidmem._config.completion import complete_config
 from vidmem._config.model_locations import model_places, named_models
 from vidmem._config.schema import load_schema
 from vidmem._records.outputs.tools import PREFLIGHT
 from vidmem._workflow.preflight import model_needs
-from vidmem._workflow.preflight.needs import SECTIONS, Need
 from vidmem._workflow.preflight.page import audit_needs, lacking, preflight_record, preflight_text, verdict_line
 from vidmem._workflow.registries import registered_names
 from workflow_helpers import ROOT

@@ -7,13 +7,13 @@ from argparse import Namespace
 import pytest
 
 from modular_folders import change_index, elsewhere
+from vidmem._base.spans import Span
 from vidmem._config.checks import diffusers_classes
+from vidmem._inputs.setup import saved_model
+from vidmem._inputs.setup.folder_options import OF_MODEL
 from vidmem._models.modular.defaults import declared_defaults
-from vidmem._workflow.estimate.spans import Span
 from vidmem._workflow.estimate.workload import frames_made, generation_calls
 from vidmem._workflow.preflight import pipeline_packages
-from vidmem._workflow.setup import saved_model
-from vidmem._workflow.setup.folder_options import OF_MODEL
 
 UNSTATED = dict.fromkeys(OF_MODEL)
 WAN = "WanModularPipeline"

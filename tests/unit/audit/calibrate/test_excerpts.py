@@ -7,7 +7,7 @@ import pytest
 from vidmem._audit.calibrate.calibration import by_negative
 from vidmem._audit.calibrate.negatives import choose_excerpts
 from vidmem._base.clip_table import clip_row, clip_table
-from vidmem._datasets.recording import Recording
+from vidmem._inputs.datasets.recording import Recording
 
 
 @pytest.mark.parametrize(("video_s", "sample_s", "negatives"), [(60, 2, 12), (60, 20, 12), (2, 8, 4), (2, 100, 1)])

@@ -11,7 +11,7 @@ from vidmem._audit.pipeline.real_items import excerpts_of, motion_excerpts_of
 from vidmem._audit.pipeline.records import Calibration, Settings
 from vidmem._audit.sources.table import Sources
 from vidmem._base.clip_shards import ClipShards
-from vidmem._datasets.recording import Recording
+from vidmem._inputs.datasets.recording import Recording
 
 SETTINGS = Settings(whole=True, first_pass=True, calibration=Calibration(negatives=220))
 

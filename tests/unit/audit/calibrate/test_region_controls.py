@@ -6,7 +6,7 @@ import pytest
 
 from part_pictures import textured
 from vidmem._audit.calibrate.region_controls import COVERED, INSETS, PARTS, REGION_CONTROLS, part_copy, plan_part_copies
-from vidmem._video.regions import FRAME, cut_region
+from vidmem._inputs.video.regions import FRAME, cut_region
 from vidmem.errors import VidmemError
 
 

@@ -6,8 +6,8 @@ import pytest
 
 from vidmem._audit.decide.answers import AnswerRule, Floor, enough_clips, is_clear
 from vidmem._audit.decide.baseline import Unseen, leaked, left_out_scores
-from vidmem._audit.report.calibrated_thresholds import Calibrated, judged_at, not_calibrated_on
 from vidmem._base.statistics import Interval, IntervalRule
+from vidmem._report.calibrated_thresholds import Calibrated, judged_at, not_calibrated_on
 
 RULE = AnswerRule(margin=0.1, missing=0.1)
 

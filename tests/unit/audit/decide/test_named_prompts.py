@@ -6,7 +6,7 @@ import pandas as pd
 import pytest
 
 from vidmem._audit.decide.prompts import has_unknown_prompts, with_named_prompts
-from vidmem._listing.trainers.possible_steps import possible_steps
+from vidmem._inputs.listing.trainers.possible_steps import possible_steps
 
 SENTENCES = ["a lion in the grass, at noon", "a rabbit"]
 

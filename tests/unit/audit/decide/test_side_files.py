@@ -5,11 +5,11 @@ from types import SimpleNamespace
 import pandas as pd
 
 from vidmem._audit.decide import baseline
-from vidmem._audit.report.corpus_counts import CorpusCounts
 from vidmem._base.clip_shards import ClipShards
 from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._base.reasons import Reason
-from vidmem._datasets.items.roles import SIDE_FILES
+from vidmem._inputs.datasets.items.roles import SIDE_FILES
+from vidmem._report.corpus_counts import CorpusCounts
 
 
 def shards_of(split):

@@ -9,7 +9,7 @@ from long_videos import write
 from sounding_videos import RATE, melody, with_tracks
 from vidmem._audit.footage.shared_footage import Span
 from vidmem._audit.footage.sound import SOUND, SPECTRA_HZ, SUBTITLES, tracks_of, unmatched_tracks
-from vidmem._datasets.recording import Recording
+from vidmem._inputs.datasets.recording import Recording
 
 TUNE, OTHER = melody(0), melody(1)
 STEREO = np.vstack([TUNE + OTHER / 2, TUNE - OTHER / 2])

@@ -8,8 +8,8 @@ import pytest
 from stated_facts import assert_states
 from stated_pairs import kept, tables_of
 from vidmem._audit.keeping.pairs import Origin
-from vidmem._datasets.items.item import Place
-from vidmem._listing.examples.assembly import Part
+from vidmem._inputs.datasets.items.item import Place
+from vidmem._inputs.listing.examples.assembly import Part
 from vidmem._tools.duplicates.answer import answer_of
 from vidmem._tools.split.choice import split_table
 

@@ -6,7 +6,7 @@ from vidmem._audit.verify.copies import Finding
 from vidmem._audit.verify.footage import Footage
 from vidmem._audit.verify.queries import Query, verify_query
 from vidmem._audit.verify.verifier import Verifier
-from vidmem._datasets.recording import Recording
+from vidmem._inputs.datasets.recording import Recording
 
 
 def test_a_match_just_beside_a_template_has_its_finding(monkeypatch):

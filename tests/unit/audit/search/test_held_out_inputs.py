@@ -10,7 +10,7 @@ from vidmem._audit.search.conditioned_sample import ConditionedSample
 from vidmem._audit.search.given_frames import video_started_from
 from vidmem._audit.search.held_out_inputs import HeldOutNames
 from vidmem._base.clip_shards import ClipShards
-from vidmem._datasets.recording import Recording
+from vidmem._inputs.datasets.recording import Recording
 
 
 @pytest.mark.parametrize(("given", "expected"), [("first/cat.png", ["a/cat.mp4"]), ("01.png", []), ("dog.png", []), ("", [])])

@@ -11,7 +11,7 @@ from photographs import photograph
 from reposted import EDITS, lettered
 from vidmem._audit.extract.indexing import Features
 from vidmem._audit.sources.relations import link_between
-from vidmem._datasets.recording import Recording
+from vidmem._inputs.datasets.recording import Recording
 
 
 def link(*pictures):

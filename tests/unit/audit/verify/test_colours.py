@@ -14,7 +14,7 @@ from vidmem._audit.verify.agreement import is_same_footage, is_same_lettering
 from vidmem._audit.verify.copies import judge_pair
 from vidmem._audit.verify.moments import Moment
 from vidmem._audit.verify.pairs import Pair
-from vidmem._datasets.recording import Recording
+from vidmem._inputs.datasets.recording import Recording
 
 
 def compressed(image):

@@ -13,7 +13,7 @@ from vidmem._audit.extract.indexing import Features
 from vidmem._audit.footage.shared_footage import DUPLICATE, shared_footage
 from vidmem._audit.sources.relations import link_between
 from vidmem._audit.verify.moments import Moment, at_frame_shown
-from vidmem._datasets.recording import Recording
+from vidmem._inputs.datasets.recording import Recording
 
 LOOKS = {
     "grey ground": (0.4, 1.0, 0.0),

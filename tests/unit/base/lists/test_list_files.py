@@ -62,7 +62,7 @@ def test_the_library_names_its_own_imports(root):
         "_audit/search/scores",
         "_base/store",
     } <= set(found)
-    assert "_audit/report/exhibits/figures" not in found
+    assert "_report/exhibits/figures" not in found
 
 
 GROUPED = "Video,,Training\npath,caption,copies\na.mp4,a cat,5\n"

@@ -26,7 +26,7 @@ def test_rows_of_lists_say_why_they_have_no_prompt(tmp_path, suffix):
 
 
 def test_negatives_of_a_list_keep_the_reason(tmp_path):
-    from list_negatives import list_negatives
+    from generation.list_negatives import list_negatives
     from vidmem._base.clip_table import clip_table
     from vidmem._base.shards import save_shards
     from vidmem._base.store import load_table, save_table

@@ -6,7 +6,7 @@ import pytest
 
 from refusals import refused
 from vidmem._base.lists.list_files import read_list
-from vidmem._listing.list_root import PATH
+from vidmem._inputs.listing.list_root import PATH
 from vidmem._models.prompts.prompt_lists import load_prompt_list
 from vidmem._models.prompts.sample_prompts import n_changed
 

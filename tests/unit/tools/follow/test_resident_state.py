@@ -12,10 +12,10 @@ from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._base.shards import load_shards
 from vidmem._base.store import save_array, save_table
 from vidmem._config.audit import Audit
-from vidmem._datasets.clip_frames import Frames
+from vidmem._inputs.datasets.clip_frames import Frames
+from vidmem._inputs.setup.folder_audit import completed_config, with_source_keys
+from vidmem._run.followed_files import followed_files, note_followed
 from vidmem._tools.follow import stopping
-from vidmem._workflow.followed_files import followed_files, note_followed
-from vidmem._workflow.setup.folder_audit import completed_config, with_source_keys
 
 
 def save_new(folder, values):

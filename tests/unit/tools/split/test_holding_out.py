@@ -5,7 +5,7 @@ from collections import Counter
 import pytest
 
 from training_sets import tables_of
-from vidmem._datasets.items.roles import REGULARIZATION
+from vidmem._inputs.datasets.items.roles import REGULARIZATION
 from vidmem._tools.split.answer import split_answer
 from vidmem._tools.split.choice import split_table
 from vidmem._tools.split.holding_out import held_out_groups

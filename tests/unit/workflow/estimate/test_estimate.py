@@ -10,6 +10,8 @@ import yaml
 
 from estimate_cases import UNKNOWN, changed
 from output_layouts import check_keys
+from vidmem._base.quantities import duration
+from vidmem._base.spans import Span
 from vidmem._base.store import save_array, save_json
 from vidmem._config.completion import complete_config
 from vidmem._records.outputs.tools import ESTIMATE
@@ -18,9 +20,7 @@ from vidmem._workflow.estimate.cost import Cost, Estimate, estimate_audit
 from vidmem._workflow.estimate.downloads import download_rows
 from vidmem._workflow.estimate.dry_run import parse_job_stats
 from vidmem._workflow.estimate.output import estimate_record, estimate_text, hours_of
-from vidmem._workflow.estimate.quantities import duration
 from vidmem._workflow.estimate.sizes import size_audit
-from vidmem._workflow.estimate.spans import Span
 from vidmem._workflow.estimate.storage import index_bytes, storage_rows
 from vidmem._workflow.estimate.workload import count_workload
 

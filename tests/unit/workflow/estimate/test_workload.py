@@ -5,9 +5,9 @@ import math
 import pytest
 
 from estimate_cases import UNKNOWN, changed
+from vidmem._base.spans import Span
 from vidmem._invmm.planning.cost import inversion_calls
 from vidmem._workflow.estimate.rule_work import network_calls
-from vidmem._workflow.estimate.spans import Span
 from vidmem._workflow.estimate.workload import (
     Corpus,
     count_workload,

@@ -11,8 +11,8 @@ from rich.text import Text
 from snakemake_interface_logger_plugins.common import LogEvent
 
 from vidmem._base import logs
+from vidmem._base.spans import Span
 from vidmem._workflow.estimate.cost import Cost
-from vidmem._workflow.estimate.spans import Span
 from vidmem._workflow.progress.activities import activity
 from vidmem._workflow.progress.run_display import LiveScreen, PlainScreen, RunDisplay, View, rough_time, screen_on
 from vidmem._workflow.progress.run_estimate import job_seconds

@@ -9,8 +9,8 @@ import pandas as pd
 import pytest
 
 from sized_audits import films, sized
+from vidmem._inputs.setup import counting
 from vidmem._workflow.estimate.sizes import size_audit
-from vidmem._workflow.sizing import counting
 
 
 def size_of(*sources):

@@ -6,8 +6,8 @@ import pytest
 
 from sized_audits import films, paper_audit, sized
 from vidmem._audit.pipeline.curation.pooling import PROPOSALS
+from vidmem._inputs.video.keyframes import EVERY_S, FEWEST
 from vidmem._metrics.registry import searched_metrics
-from vidmem._video.keyframes import EVERY_S, FEWEST
 from vidmem._workflow.preflight.job_needs import Site, job_needs
 from vidmem._workflow.sizing import quantities
 from vidmem._workflow.sizing.costs import CostModel

@@ -14,7 +14,7 @@ from vidmem._base.store import save_table
 from vidmem._config.audit import audited_keys
 from vidmem._config.completion import as_stated
 from vidmem._config.sharding import without_sharding
-from vidmem._workflow.setup import folder_audit
+from vidmem._inputs.setup import folder_audit
 from vidmem._workflow.sizing.costs import CostModel
 from vidmem._workflow.sizing.sharding import keep_sharding
 

@@ -13,7 +13,7 @@ import cv2
 import numpy as np
 
 from ..._base.machine.faults import suppress_file_faults
-from ..._video.regions import FRAME, Box
+from ..._inputs.video.regions import FRAME, Box
 from .images import GRID_SIDE, Image, scaling
 from .keypoints import LOWE_RATIO, MIN_INLIERS, register
 from .overlays import EQUAL_CORRELATION, Overlay

@@ -8,8 +8,8 @@ from typing import NamedTuple
 import cv2
 import numpy as np
 
-from ..._video.keyframes import aspect_of, centred, without_bars
-from ..._video.regions import FRAME, Box, cut_region
+from ..._inputs.video.keyframes import aspect_of, centred, without_bars
+from ..._inputs.video.regions import FRAME, Box, cut_region
 from .images import local_mean
 
 MAX_THUMBNAIL_SIDE = 120

@@ -23,9 +23,9 @@ import pandas as pd
 
 from ..._base.clip_table import clip_row
 from ..._base.seeding import random_stream
+from ..._inputs.video.information import frame_information
+from ..._inputs.video.regions import FRAME
 from ..._metrics.registry import REGIONS, metric_of
-from ..._video.information import frame_information
-from ..._video.regions import FRAME
 from .controls import (
     CAMERA_MOVES,
     CONTENT_TWINS,

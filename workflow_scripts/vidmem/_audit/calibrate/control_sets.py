@@ -15,10 +15,10 @@ from ..._base.identity import shard_of
 from ..._base.seeding import random_stream
 from ..._base.shards import load_shards
 from ..._base.store import load_tables, stacked
-from ..._datasets.clip_frames import Frames
-from ..._datasets.recording import Recording
+from ..._inputs.datasets.clip_frames import Frames
+from ..._inputs.datasets.recording import Recording
+from ..._inputs.video.information import frame_information
 from ..._metrics.background import GRID
-from ..._video.information import frame_information
 from ...errors import ClipError
 from ..extract.clip_features import ClipFeatures, listed_features, same_provenance
 from .control_plan import CONTROL_COLUMNS, PICTURE_INFORMATION, control_clips, plan_controls, plan_of

@@ -13,7 +13,7 @@ import cv2
 import numpy as np
 
 from ..._base.seeding import random_stream
-from ..._video.regions import Box
+from ..._inputs.video.regions import Box
 from ...errors import VidmemError
 from ..extract.flow import resize_flow
 

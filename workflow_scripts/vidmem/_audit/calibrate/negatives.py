@@ -20,9 +20,9 @@ import pandas as pd
 
 from ..._base.clip_table import REFERENCE_SPLITS, choose_negatives, usable
 from ..._base.seeding import random_stream, seed_of
-from ..._datasets.recording import Recording
+from ..._inputs.datasets.recording import Recording
+from ..._inputs.video.keyframes import EVERY_S, FEWEST, spacing
 from ..._metrics.registry import GSSCD
-from ..._video.keyframes import EVERY_S, FEWEST, spacing
 from ..extract.clip_features import ClipFeatures
 from ..extract.indexing import Describer, Features, index_video
 from .calibration import negative_rows

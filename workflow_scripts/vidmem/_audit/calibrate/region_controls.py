@@ -8,7 +8,7 @@ import pandas as pd
 
 from ..._base.clip_table import REFERENCE_SPLITS
 from ..._base.seeding import random_stream
-from ..._video.regions import FRAME, Box, cut_region
+from ..._inputs.video.regions import FRAME, Box, cut_region
 from ...errors import VidmemError
 from .controls import COVERED, INSETS, PARTS, REGION_CONTROLS, RESTYLED
 

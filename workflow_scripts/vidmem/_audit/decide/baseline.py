@@ -11,7 +11,7 @@ import pandas as pd
 from ..._base.clip_table import usable
 from ..._base.identity import video_of
 from ..._base.store import stacked
-from ..._datasets.side_rows import is_clip
+from ..._inputs.datasets.side_rows import is_clip
 from ..._metrics.registry import GSSCD
 from ..calibrate.calibration import by_negative
 from ..calibrate.scenes import DUPLICATE_SCORE, is_duplicate

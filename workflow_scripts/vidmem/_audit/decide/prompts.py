@@ -7,8 +7,8 @@ import pandas as pd
 from ..._base.clip_table import usable
 from ..._base.identity import hash_text, slug
 from ..._base.reasons import Code, is_mainly
-from ..._datasets.sample_provenance import file_of
-from ..._listing.trainers.named_prompts import prompts_in_names
+from ..._inputs.datasets.sample_provenance import file_of
+from ..._inputs.listing.trainers.named_prompts import prompts_in_names
 
 NAMED_PROMPT = "named-"
 """How such a prompt id begins."""

@@ -18,7 +18,7 @@ from ..._base.statistics import IntervalRule
 from ..._base.store import load_csv, load_table, load_tables, stacked
 from ..._config.audit import described
 from ..._config.descriptor_words import descriptor_of
-from ..._datasets.clip_frames import Frames
+from ..._inputs.datasets.clip_frames import Frames
 from ..._metrics.motion_comparison import MotionComparison
 from ..._metrics.registry import KINDS, REGIONS
 from ...errors import VidmemError

@@ -22,7 +22,7 @@ import pandas as pd
 
 from ..._base.clip_shards import ClipShards
 from ..._base.identity import hash_text
-from ..._datasets.recording import Recording
+from ..._inputs.datasets.recording import Recording
 from ..verify.grades import COPY, dismisses
 
 Decided = Mapping[tuple[str, str, str], str]

@@ -16,7 +16,7 @@ from ..._base.array_rows import ArrayRows
 from ..._base.clip_table import REFERENCE_SPLITS, query_clips, usable
 from ..._base.shards import LISTED, load_shards
 from ..._base.store import load_array, load_table, load_tables, stacked
-from ..._datasets.items.item import shard_of_clip
+from ..._inputs.datasets.items.item import shard_of_clip
 from ..._video_paper.method.flow_measures import FlowFeatures, angle_entropy
 from ...errors import VidmemError
 from .scale import Scale, scale_of

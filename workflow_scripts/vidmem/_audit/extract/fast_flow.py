@@ -7,9 +7,9 @@ from itertools import pairwise
 import cv2
 import numpy as np
 
-from ..._datasets.recording import Recording
+from ..._inputs.datasets.recording import Recording
+from ..._inputs.video.borders import without_borders
 from ..._metrics.background import GRID
-from ..._video.borders import without_borders
 from ..._video_paper.method.flow_measures import FlowFeatures, flow_features
 
 SIDE = 128

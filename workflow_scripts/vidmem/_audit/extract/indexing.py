@@ -38,16 +38,16 @@ from ..._base.reasons import Code, Reason, has_code, joined, reason_cells, reaso
 from ..._base.store import ArrayWriter, save_table
 from ..._config.coverage import LONGEST_VIDEO_S
 from ..._config.descriptors import SMALL_SIZE, has_sscd_scale
-from ..._datasets.items.item import Item
-from ..._datasets.items.places import is_stack
-from ..._datasets.reading import Wanted, failed_record
-from ..._datasets.recording import SLACK_S, Recording
-from ..._video.frames import fit_frames
-from ..._video.information import frame_information, why_empty
-from ..._video.internal_errors import InternalErrors
-from ..._video.keyframes import indexed_part, keyframes, spacing
-from ..._video.reels import decoding_once
-from ..._video.regions import Box, cut_region
+from ..._inputs.datasets.items.item import Item
+from ..._inputs.datasets.items.places import is_stack
+from ..._inputs.datasets.reading import Wanted, failed_record
+from ..._inputs.datasets.recording import SLACK_S, Recording
+from ..._inputs.video.frames import fit_frames
+from ..._inputs.video.information import frame_information, why_empty
+from ..._inputs.video.internal_errors import InternalErrors
+from ..._inputs.video.keyframes import indexed_part, keyframes, spacing
+from ..._inputs.video.reels import decoding_once
+from ..._inputs.video.regions import Box, cut_region
 from ..._weights.loading import WeightsError
 from ..._weights.pinned import weights_hash
 from ..._weights.sscd.check import built_in_images

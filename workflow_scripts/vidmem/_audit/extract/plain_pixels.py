@@ -10,7 +10,7 @@ import cv2
 import numpy as np
 
 from ..._base.seeding import random_stream
-from ..._video.information import SHADES
+from ..._inputs.video.information import SHADES
 from .plain_pictures import MIN_FIGURE_LEVELS, MIN_GROUND_SHARE, shows_figure
 
 SIDE = 128

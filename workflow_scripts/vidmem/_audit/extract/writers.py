@@ -21,9 +21,9 @@ from ..._base.machine.threads import in_order
 from ..._base.run_scratch import temporary_folder
 from ..._base.store import ArrayWriter, save_table
 from ..._config.descriptors import has_sscd_scale
+from ..._inputs.video.borders import without_borders
+from ..._inputs.video.regions import FRAME, Box, RegionPlan
 from ..._metrics.background import NUMBERS, pooled_fields
-from ..._video.borders import without_borders
-from ..._video.regions import FRAME, Box, RegionPlan
 from ..._video_paper.method.flow_measures import flow_features
 from ..._weights.pinned import weights_hash
 from .clip_features import ClipFeatures, open_features

@@ -15,8 +15,8 @@ from itertools import groupby
 
 import numpy as np
 
-from ..._datasets.recording import Recording
-from ..._video.files import File, open_content
+from ..._inputs.datasets.recording import Recording
+from ..._inputs.video.files import File, open_content
 from ..extract.indexing import Features
 from .shared_footage import MIN_SHARED_S
 from .traits import file_of

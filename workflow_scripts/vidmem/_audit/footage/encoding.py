@@ -9,11 +9,11 @@ import av
 import cv2
 import numpy as np
 
-from ..._datasets.recording import Recording
-from ..._video.container import main_stream, open_container, raise_unless_damage, stored_size
-from ..._video.files import File, open_content
-from ..._video.images import open_picture
-from ..._video.tracks import packets_within
+from ..._inputs.datasets.recording import Recording
+from ..._inputs.video.container import main_stream, open_container, raise_unless_damage, stored_size
+from ..._inputs.video.files import File, open_content
+from ..._inputs.video.images import open_picture
+from ..._inputs.video.tracks import packets_within
 from .traits import container_of, file_of, is_unusual_tiff
 
 LOSSY_FORMATS = "JPEG", "MPO", "WEBP", "AVIF", "HEIF", "JPEG2000"

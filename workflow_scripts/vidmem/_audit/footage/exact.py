@@ -15,8 +15,8 @@ from ..._base.cache import remembered_hash
 from ..._base.hashes import hash_frames
 from ..._base.identity import hash_text
 from ..._base.machine.faults import suppress_file_faults
-from ..._datasets.recording import Recording
-from ..._video.files import File, open_content
+from ..._inputs.datasets.recording import Recording
+from ..._inputs.video.files import File, open_content
 from .same_frames import FULL_SIDE, at_every_frame
 from .traits import file_of, frames_as_stored
 

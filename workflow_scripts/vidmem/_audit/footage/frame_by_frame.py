@@ -22,7 +22,7 @@ from itertools import chain
 import cv2
 import numpy as np
 
-from ..._datasets.recording import Recording
+from ..._inputs.datasets.recording import Recording
 from ..align.images import GRID_SIDE, Image
 from ..align.movement import SEGMENT_S, FrameMatch, Frames, correlations_of, match_frames, rough_correlation, shared_variances
 from ..align.overlays import EQUAL_CORRELATION

@@ -14,8 +14,8 @@ from typing import NamedTuple
 import cv2
 import numpy as np
 
-from ..._datasets.layouts import LAYOUTS
-from ..._datasets.recording import Recording
+from ..._inputs.datasets.layouts import LAYOUTS
+from ..._inputs.datasets.recording import Recording
 from ...errors import ClipError
 from ..align.images import Image, correlation
 from ..align.overlays import EQUAL_CORRELATION

@@ -6,8 +6,8 @@ from collections.abc import Iterator, Sequence
 
 import numpy as np
 
-from ..._datasets.recording import Recording
-from ..._video.regions import FRAME
+from ..._inputs.datasets.recording import Recording
+from ..._inputs.video.regions import FRAME
 from ..align.in_time import MIN_FIT
 from ..align.movement import LAG_S
 from ..align.overlays import EQUAL_CORRELATION

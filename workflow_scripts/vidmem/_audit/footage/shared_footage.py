@@ -20,7 +20,7 @@ from typing import NamedTuple
 
 import numpy as np
 
-from ..._video.regions import FRAME
+from ..._inputs.video.regions import FRAME
 from ...errors import ClipError
 from ..align.in_space import closeness_of, overlay_by_boxes, polish_overlay
 from ..align.in_time import SURE_CORRELATION

@@ -19,9 +19,9 @@ import cv2
 import numpy as np
 from numpy.lib.stride_tricks import sliding_window_view
 
-from ..._datasets.recording import Recording
-from ..._video.files import File
-from ..._video.tracks import SOUND_HZ, SoundError, count_sounds, other_tracks_of, sound_blocks
+from ..._inputs.datasets.recording import Recording
+from ..._inputs.video.files import File
+from ..._inputs.video.tracks import SOUND_HZ, SoundError, count_sounds, other_tracks_of, sound_blocks
 from .shared_footage import MAX_OWN_S, Span
 from .traits import container_of
 

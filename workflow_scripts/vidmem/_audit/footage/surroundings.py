@@ -10,8 +10,8 @@ import math
 import cv2
 import numpy as np
 
-from ..._datasets.recording import Recording
-from ..._video.keyframes import BAR, CUT, SUDDEN
+from ..._inputs.datasets.recording import Recording
+from ..._inputs.video.keyframes import BAR, CUT, SUDDEN
 from ..verify.moments import Moment
 from .views import View
 

@@ -13,18 +13,18 @@ from PIL import Image, ImageSequence
 from PIL.ExifTags import Base
 
 from ..._base.machine.faults import suppress_file_faults
-from ..._datasets.contents import stored_frames
-from ..._datasets.items.item import Place
-from ..._datasets.items.places import parse_part
-from ..._datasets.layouts import LAYOUTS
-from ..._datasets.recording import Recording
-from ..._video.container import has_alpha_track, main_stream, open_container
-from ..._video.files import File, open_content
-from ..._video.headers import is_animated
-from ..._video.images import is_deep, open_picture
-from ..._video.reels import Reel
-from ..._video.tiff_extraction import unusual_values
-from ..._video.tiff_pages import stack_of
+from ..._inputs.datasets.contents import stored_frames
+from ..._inputs.datasets.items.item import Place
+from ..._inputs.datasets.items.places import parse_part
+from ..._inputs.datasets.layouts import LAYOUTS
+from ..._inputs.datasets.recording import Recording
+from ..._inputs.video.container import has_alpha_track, main_stream, open_container
+from ..._inputs.video.files import File, open_content
+from ..._inputs.video.headers import is_animated
+from ..._inputs.video.images import is_deep, open_picture
+from ..._inputs.video.reels import Reel
+from ..._inputs.video.tiff_extraction import unusual_values
+from ..._inputs.video.tiff_pages import stack_of
 
 TRANSPARENCY = "transparency"
 DEPTH = "bit depth"

@@ -22,7 +22,7 @@ from typing import NamedTuple
 import cv2
 import numpy as np
 
-from ..._datasets.recording import Recording
+from ..._inputs.datasets.recording import Recording
 from ..extract.indexing import Features
 from .detail import BLURRED, LOSSIER, UNCLEAR, UPSCALED, Detail, compare_detail
 from .edits import MARK_GRID, MIN_MARK_PIXELS, Edits, edits_of

@@ -8,8 +8,8 @@ from functools import cached_property
 import cv2
 import numpy as np
 
-from ..._video.keyframes import BAR, EDGE, without_bars
-from ..._video.regions import FRAME, Box
+from ..._inputs.video.keyframes import BAR, EDGE, without_bars
+from ..._inputs.video.regions import FRAME, Box
 from ..align.images import DETAIL_SIGMAS, Image, scaling
 from ..align.in_space import closeness_of, overlay, overlay_by_boxes, polish_overlay
 from ..align.keypoints import MIN_INLIERS

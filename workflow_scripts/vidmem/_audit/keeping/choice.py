@@ -30,9 +30,9 @@ import pandas as pd
 from ..._base.groups import both_ways, components
 from ..._base.machine.faults import suppress_file_faults
 from ..._base.reasons import Code, Reason
-from ..._datasets.contents import content_at
-from ..._datasets.items.item import Place
-from ..._listing.examples.assembly import Part
+from ..._inputs.datasets.contents import content_at
+from ..._inputs.datasets.items.item import Place
+from ..._inputs.listing.examples.assembly import Part
 from ...errors import ClipError
 from ..footage.shared_footage import DUPLICATE, MIN_SHARED_S, OVERLAP
 from ..footage.versions import AS_GOOD, COMPILATION, CROP, DOUBTS, EXCERPT, Version, Versions

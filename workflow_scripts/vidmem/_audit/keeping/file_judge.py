@@ -18,8 +18,8 @@ import pandas as pd
 
 from ..._base.machine.faults import suppress_file_faults
 from ..._base.reasons import Code, mentions
-from ..._datasets.recording import SLACK_S, Recording
-from ..._video.files import check_file
+from ..._inputs.datasets.recording import SLACK_S, Recording
+from ..._inputs.video.files import check_file
 from ...errors import ClipError, VidmemError
 from ..footage.damage import is_damaged_copy, marks_of
 from ..footage.exact import byte_digest, pixel_digest

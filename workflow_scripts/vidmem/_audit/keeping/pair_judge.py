@@ -13,7 +13,7 @@ import pandas as pd
 from ..._base.cache import Entry
 from ..._base.machine.faults import raise_if_machine_fault
 from ..._base.reasons import Code, mentions
-from ..._datasets.recording import Recording
+from ..._inputs.datasets.recording import Recording
 from ...errors import ClipError, VidmemError
 from ..extract.indexing import Features
 from ..footage.damage import intact_parts

@@ -11,8 +11,8 @@ import pandas as pd
 
 from ..._base.clip_table import is_usable
 from ..._base.reasons import Code, Reason, is_mainly, joined, reason_columns, reasons_in
-from ..._datasets.items.roles import SIDE_FILES
-from ..._listing.examples.assembly import Part
+from ..._inputs.datasets.items.roles import SIDE_FILES
+from ..._inputs.listing.examples.assembly import Part
 from ..._records.outputs.duplicates import ITEMS, PAIRS
 from ..decide.review import Decided
 from ..footage.shared_footage import DUPLICATE, INTRO, NEAR, OVERLAP, SCENE

@@ -10,7 +10,7 @@ import pandas as pd
 from ..._base.cache import Entry, array_hash
 from ..._base.identity import hash_text
 from ..._base.store import stacked
-from ..._datasets.recording import Recordings
+from ..._inputs.datasets.recording import Recordings
 from ..._metrics.flow_encoder import encoder_key
 from ..._metrics.registry import Metric
 from ..calibrate.nearest_references import nearest_motion

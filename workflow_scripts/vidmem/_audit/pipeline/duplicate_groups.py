@@ -17,10 +17,10 @@ import pandas as pd
 
 from ..._base.identity import video_of
 from ..._base.machine.faults import suppress_file_faults
-from ..._datasets.reading import wanted_of
-from ..._datasets.recent_frames import holding_frames
-from ..._datasets.recording import Recording, Recordings
-from ..._listing.corpus import each_item
+from ..._inputs.datasets.reading import wanted_of
+from ..._inputs.datasets.recent_frames import holding_frames
+from ..._inputs.datasets.recording import Recording, Recordings
+from ..._inputs.listing.corpus import each_item
 from ...errors import ClipError, VidmemError
 from ..decide.results import Results
 from ..decide.review import decided_pairs

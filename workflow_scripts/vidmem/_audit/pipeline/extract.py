@@ -16,11 +16,11 @@ from ..._base.hashes import hash_file
 from ..._base.logs import LOGGER, progress
 from ..._base.machine.threads import in_order
 from ..._base.reasons import reason_cells
-from ..._datasets.recording import Recording
+from ..._inputs.datasets.recording import Recording
+from ..._inputs.video.borders import without_borders
+from ..._inputs.video.stored_frames import at_set_size
 from ..._metrics.background import GRID, on_grid
 from ..._metrics.registry import KINDS
-from ..._video.borders import without_borders
-from ..._video.stored_frames import at_set_size
 from ..._video_paper.method.flow_measures import flow_features
 from ...errors import ClipError
 from ..extract.fast_flow import fast_flows, small_grey

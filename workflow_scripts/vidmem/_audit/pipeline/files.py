@@ -16,11 +16,11 @@ from ..._base.clip_table import GUIDANCE_COLUMNS
 from ..._base.shards import LISTED
 from ..._base.store import ArrayWriter, save_table
 from ..._config.audit import LISTED_SHARDS
-from ..._datasets.clip_frames import Frames
-from ..._datasets.recording import Recording, Recordings
+from ..._inputs.datasets.clip_frames import Frames
+from ..._inputs.datasets.recording import Recording, Recordings
+from ..._inputs.video.stored_frames import writing_frames
 from ..._metrics.background import GRID, NUMBERS, pooled_fields
 from ..._metrics.registry import KINDS
-from ..._video.stored_frames import writing_frames
 from ..._video_paper.method.flow_measures import FlowFeatures
 from ..extract.clip_features import ClipFeatures, open_features
 from ..extract.indexing import save_indexed

@@ -14,8 +14,8 @@ from ..._base.shards import save_shards
 from ..._base.store import load_table, save_table
 from ..._base.text import on_one_line
 from ..._config.audit import Audit
-from ..._datasets.side_rows import is_clip
-from ..._listing.source_names import setting_of
+from ..._inputs.datasets.side_rows import is_clip
+from ..._inputs.listing.source_names import setting_of
 from ..._metrics.background import save_background
 from ..._metrics.motion_comparison import MotionComparison
 from ..._metrics.registry import KINDS

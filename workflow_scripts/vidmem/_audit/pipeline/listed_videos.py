@@ -6,9 +6,9 @@ from collections.abc import Iterator, Sequence
 from functools import partial
 
 from ..._base.logs import progress
-from ..._datasets.items.item import Item
-from ..._datasets.reading import read_clips, wanted_of
-from ..._listing.samples.reading import Targeted, read_made, wanted_of_model
+from ..._inputs.datasets.items.item import Item
+from ..._inputs.datasets.reading import read_clips, wanted_of
+from ..._inputs.listing.samples.reading import Targeted, read_made, wanted_of_model
 from .records import Video
 
 

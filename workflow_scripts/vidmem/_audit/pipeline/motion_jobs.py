@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from ..._base.store import load_tables
-from ..._datasets.clip_frames import Frames
+from ..._inputs.datasets.clip_frames import Frames
 from ..._metrics.motion_comparison import MotionComparison
 from ..calibrate.negatives import narrowed
 from ..extract.clip_features import queries_of_part

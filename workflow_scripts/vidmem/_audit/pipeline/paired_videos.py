@@ -9,7 +9,7 @@ import pandas as pd
 from ..._base.clip_shards import ClipShards
 from ..._base.logs import LOGGER
 from ..._base.store import save_table
-from ..._datasets.items.item import shard_of_clip
+from ..._inputs.datasets.items.item import shard_of_clip
 from ..calibrate.calibration import best_elsewhere
 from ..calibrate.labels import listed_labels
 from ..calibrate.negatives import items_of

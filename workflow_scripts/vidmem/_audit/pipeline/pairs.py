@@ -9,7 +9,7 @@ import pandas as pd
 
 from ..._base.logs import LOGGER, progress
 from ..._base.store import stacked
-from ..._datasets.recording import Recording
+from ..._inputs.datasets.recording import Recording
 from ..._metrics.registry import CONTINUATION, GSSCD, OWN
 from ..._video_paper.method.content import gsscd
 from ...errors import ClipError

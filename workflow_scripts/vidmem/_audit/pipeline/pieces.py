@@ -19,7 +19,7 @@ import numpy as np
 
 from ..._base.machine.faults import raise_if_machine_fault
 from ..._base.store import CheckedArray, load_table, save_json
-from ..._datasets.recording import Recording
+from ..._inputs.datasets.recording import Recording
 from ..._video_paper.method.flow_measures import FlowFeatures
 from ..extract.indexing import Features
 from .files import save_shard

@@ -16,9 +16,9 @@ from ..._base.store import load_tables
 from ..._config.audit import CALIBRATED
 from ..._config.coverage import LONGEST_VIDEO_S
 from ..._config.first_pass import FAST_ESTIMATOR
-from ..._datasets.items.item import Item
-from ..._datasets.reading import Wanted
-from ..._datasets.recording import Recording, Recordings
+from ..._inputs.datasets.items.item import Item
+from ..._inputs.datasets.reading import Wanted
+from ..._inputs.datasets.recording import Recording, Recordings
 from ..._metrics.motion_comparison import MotionComparison
 from ..._metrics.registry import GSSCD, KINDS
 from ..calibrate.scenes import DUPLICATE_SCORE

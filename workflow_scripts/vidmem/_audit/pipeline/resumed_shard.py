@@ -36,11 +36,11 @@ from ..._base.logs import LOGGER
 from ..._base.machine.faults import suppress_file_faults
 from ..._base.plugins import LAYOUT_GROUP, digest_plugin
 from ..._config.audit import PAIRED
-from ..._datasets.items.item import Item, file_state
-from ..._datasets.items.places import files_of
-from ..._datasets.reading import wanted_of
-from ..._datasets.recording import Recording
-from ..._listing.corpus import folder_state
+from ..._inputs.datasets.items.item import Item, file_state
+from ..._inputs.datasets.items.places import files_of
+from ..._inputs.datasets.reading import wanted_of
+from ..._inputs.datasets.recording import Recording
+from ..._inputs.listing.corpus import folder_state
 from ...errors import USABLE, ClipError, VidmemError
 from .extract import Extracted, extract, flow_mark
 from .files import kinds_in, save_shard

@@ -16,7 +16,7 @@ import pandas as pd
 from ..._base.shards import LISTED, load_shards, save_shards
 from ..._base.store import ArrayWriter, load_array, load_table, save_table, stacked
 from ..._config.audit import Audit
-from ..._video.stored_frames import writing_frames
+from ..._inputs.video.stored_frames import writing_frames
 
 SMALL_SHARD = 32
 """A shard with fewer samples always takes the new ones."""

@@ -16,8 +16,8 @@ from ..._base.logs import progress
 from ..._base.machine.threads import in_order
 from ..._base.reasons import Code, code_of
 from ..._base.store import stacked
-from ..._datasets.recent_frames import holding_frames
-from ..._datasets.recording import Recording, Recordings
+from ..._inputs.datasets.recent_frames import holding_frames
+from ..._inputs.datasets.recording import Recording, Recordings
 from ..._metrics.registry import GSSCD, OWN, metric_of, searched_metrics
 from ..._video_paper.method.content import gsscd
 from ..extract.clip_features import ClipFeatures

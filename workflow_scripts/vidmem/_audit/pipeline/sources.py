@@ -12,8 +12,8 @@ import pandas as pd
 
 from ..._base.clip_table import usable
 from ..._base.identity import video_of
-from ..._datasets.listing_calls import regularization_images
-from ..._listing.source_names import SCENES, WHERE, File, Source, each_source
+from ..._inputs.datasets.listing_calls import regularization_images
+from ..._inputs.listing.source_names import SCENES, WHERE, File, Source, each_source
 from ...errors import VidmemError
 from ..search.references import OpenReferences, ReferenceShards
 from ..search.scan_plan import scan_plan

@@ -17,7 +17,7 @@ import pandas as pd
 from ..._base.logs import progress
 from ..._base.seeding import seed_of
 from ..._base.store import stacked
-from ..._datasets.recent_frames import holding_frames
+from ..._inputs.datasets.recent_frames import holding_frames
 from ..._metrics.registry import GSSCD
 from ...errors import ClipError, VidmemError
 from ..calibrate.rival_sources import with_known_scores

@@ -13,13 +13,13 @@ from typing import Any, NamedTuple
 import cv2
 import numpy as np
 
-from ..._datasets.items.item import Item, Place
-from ..._datasets.layouts import LAYOUTS
-from ..._datasets.reading import wanted_of
-from ..._datasets.recording import Recording
-from ..._datasets.sample_provenance import INPUT, LAST_INPUT
+from ..._inputs.datasets.items.item import Item, Place
+from ..._inputs.datasets.layouts import LAYOUTS
+from ..._inputs.datasets.reading import wanted_of
+from ..._inputs.datasets.recording import Recording
+from ..._inputs.datasets.sample_provenance import INPUT, LAST_INPUT
+from ..._inputs.video.crops import WHOLE, Box, View, find_view, likeness
 from ..._metrics.continuation import SIDE, beyond_input, shows_input, small
-from ..._video.crops import WHOLE, Box, View, find_view, likeness
 from ...errors import ClipError, VidmemError
 
 RELATED = 0.6

@@ -23,9 +23,9 @@ import pandas as pd
 
 from ..._base.cache import Entry, get_all
 from ..._base.reasons import Code, caused_by
-from ..._datasets.recording import Recording
-from ..._video.keyframes import indexed_part
-from ..._video.regions import Box, cut_region
+from ..._inputs.datasets.recording import Recording
+from ..._inputs.video.keyframes import indexed_part
+from ..._inputs.video.regions import Box, cut_region
 from ...errors import ClipError
 from ..extract.indexing import Describer, Features
 from .places import ALIGNED_REACH_S, MIN_EMBEDDED_SCORE, Seed

@@ -20,7 +20,7 @@ import numpy as np
 
 from ..._base.identity import video_of
 from ..._base.logs import LOGGER
-from ..._datasets.recording import Recording, Recordings
+from ..._inputs.datasets.recording import Recording, Recordings
 from ..._metrics.flow_encoder import SegmentAligner
 from ..._metrics.motion_rule import MotionRule
 from ..._video_paper.method.flow_measures import FlowFeatures

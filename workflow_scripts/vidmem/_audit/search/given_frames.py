@@ -23,12 +23,12 @@ import pandas as pd
 from ..._base.clip_table import usable
 from ..._base.logs import progress
 from ..._base.store import stacked
-from ..._datasets.at_model_size import sources_at
-from ..._datasets.clip_frames import Frames
-from ..._datasets.recording import Recording
-from ..._datasets.sample_provenance import INPUT, LAST_INPUT, MIN_LIKENESS
+from ..._inputs.datasets.at_model_size import sources_at
+from ..._inputs.datasets.clip_frames import Frames
+from ..._inputs.datasets.recording import Recording
+from ..._inputs.datasets.sample_provenance import INPUT, LAST_INPUT, MIN_LIKENESS
+from ..._inputs.video.resizing import has_aspect_of
 from ..._metrics.registry import CONTINUATION, OWN
-from ..._video.resizing import has_aspect_of
 from ..extract.clip_features import ClipFeatures
 from ..extract.scale import scale_of
 from .conditioned_sample import ConditionedSample, conditioned_samples

@@ -9,8 +9,8 @@ from functools import cached_property
 
 import numpy as np
 
-from ..._video.keyframes import indexed_part
-from ..._video.regions import cut_region
+from ..._inputs.video.keyframes import indexed_part
+from ..._inputs.video.regions import cut_region
 from ..align.in_space import registered_crop
 from ..align.in_time import SURE_CORRELATION, Path, best_paths
 from ..align.thumbnails import MIN_SEGMENT_FRAMES, Geometry, Thumbnail, correlate, geometries

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 import numpy as np
 
-from ..._datasets.recording import Recording
+from ..._inputs.datasets.recording import Recording
 from ..extract.indexing import Features
 from ..extract.scale import Scale
 

@@ -23,7 +23,7 @@ from ..._base.logs import LOGGER, Progress
 from ..._base.machine.threads import in_order
 from ..._base.shards import LISTED, load_shards
 from ..._base.store import CheckedArray, load_table, save_table
-from ..._datasets.items.item import shard_of_clip
+from ..._inputs.datasets.items.item import shard_of_clip
 from ...errors import VidmemError
 from ..extract.clip_features import (
     ClipFeatures,

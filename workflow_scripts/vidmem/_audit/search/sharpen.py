@@ -16,7 +16,7 @@ from typing import Any, NamedTuple
 import cv2
 import numpy as np
 
-from ..._video.regions import Box, cut_region
+from ..._inputs.video.regions import Box, cut_region
 from ..align.keypoints import Keypoints, register
 from ..extract.descriptors import Describe
 

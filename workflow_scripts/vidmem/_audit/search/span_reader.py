@@ -7,8 +7,8 @@ from functools import cached_property
 
 import numpy as np
 
-from ..._datasets.recording import Recording
-from ..._video.regions import FRAME
+from ..._inputs.datasets.recording import Recording
+from ..._inputs.video.regions import FRAME
 from ...errors import ClipError
 from ..align.thumbnails import Thumbnail
 from ..extract.indexing import kept_thumbnails

@@ -10,7 +10,7 @@ import pandas as pd
 
 from ..._base.identity import video_of
 from ..._base.packed import PackedSort
-from ..._listing.source_names import File, Source
+from ..._inputs.listing.source_names import File, Source
 from .table import PART_ROWS, Sources
 
 COLUMNS = ["clip_id", "is_training", "training_source", "found_by", "is_regularization"]

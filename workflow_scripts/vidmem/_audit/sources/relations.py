@@ -30,7 +30,7 @@ from typing import NamedTuple
 
 import numpy as np
 
-from ..._datasets.recording import Recording
+from ..._inputs.datasets.recording import Recording
 from ..align.images import Image
 from ..align.in_space import CONCLUSIVE_INLIERS, overlay_by_keypoints
 from ..align.keypoints import MIN_INLIERS

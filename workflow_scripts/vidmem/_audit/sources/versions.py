@@ -18,8 +18,8 @@ import numpy as np
 
 from ..._base.cache import Entry
 from ..._base.logs import LOGGER, progress
-from ..._datasets.recent_frames import holding_frames
-from ..._datasets.recording import Recordings
+from ..._inputs.datasets.recent_frames import holding_frames
+from ..._inputs.datasets.recording import Recordings
 from ...errors import ClipError, VidmemError
 from ..extract.clip_features import ClipFeatures
 from ..extract.indexing import Features, as_set, stored_video

@@ -8,7 +8,7 @@ from functools import partial
 from typing import Any
 
 from ..._base.cache import Entry
-from ..._datasets.recording import Recording
+from ..._inputs.datasets.recording import Recording
 from .candidates import Match
 from .copies import Finding
 from .footage import Position

@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 import pandas as pd
 
-from ..._datasets.recording import Recording, Recordings
+from ..._inputs.datasets.recording import Recording, Recordings
 from ...errors import ClipError, VidmemError
 from ..search.segments import SEGMENT_TYPES, Segment
 from .candidates import Match

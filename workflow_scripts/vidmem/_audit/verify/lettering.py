@@ -17,7 +17,7 @@ import cv2
 import numpy as np
 
 from ..._base.identity import video_of
-from ..._datasets.recording import Recording, Recordings
+from ..._inputs.datasets.recording import Recording, Recordings
 from ...errors import ClipError, VidmemError
 from ..align.images import Image
 from ..align.overlays import EQUAL_CORRELATION

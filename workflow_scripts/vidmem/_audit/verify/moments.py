@@ -10,7 +10,7 @@ from functools import lru_cache
 import cv2
 import numpy as np
 
-from ..._datasets.recording import Recording
+from ..._inputs.datasets.recording import Recording
 from ...errors import ClipError
 from ..align.images import DETAIL_SIGMAS, Image, scaling
 from ..align.in_time import SURE_CORRELATION

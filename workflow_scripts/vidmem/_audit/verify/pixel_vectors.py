@@ -10,7 +10,7 @@ import cv2
 import numpy as np
 
 from ..._base.cache import Entry
-from ..._datasets.recording import Recording
+from ..._inputs.datasets.recording import Recording
 from ..align.images import Image
 from .lettering import LETTERING_SIZE, MAX_EMPTY_LEVELS
 

@@ -15,8 +15,8 @@ from __future__ import annotations
 import cv2
 import numpy as np
 
-from ..._video.keyframes import BAR, without_bars
-from ..._video.regions import FRAME, cut_region
+from ..._inputs.video.keyframes import BAR, without_bars
+from ..._inputs.video.regions import FRAME, cut_region
 from ..align.images import Image, blurred, local_mean
 from ..align.in_space import overlay_by_boxes
 from ..align.mismatch import is_close

@@ -22,7 +22,7 @@ import numpy as np
 import pandas as pd
 
 from ..._base.identity import video_of
-from ..._datasets.recording import Recordings
+from ..._inputs.datasets.recording import Recordings
 from ...errors import ClipError, VidmemError
 from ..extract.clip_features import ClipFeatures
 from ..search.references import ReferenceShards

@@ -22,7 +22,7 @@ import numpy as np
 import pandas as pd
 
 from ..._base.logs import LOGGER
-from ..._datasets.recording import Recordings
+from ..._inputs.datasets.recording import Recordings
 from ...errors import ClipError, VidmemError
 from ..align.images import Image, blurred
 from ..extract.clip_features import ClipFeatures

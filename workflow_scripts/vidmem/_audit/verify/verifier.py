@@ -9,7 +9,7 @@ from itertools import islice
 
 import numpy as np
 
-from ..._datasets.recording import Recording
+from ..._inputs.datasets.recording import Recording
 from ..align.movement import SEGMENT_S
 from ..search.references import ReferenceShards
 from .agreement import is_same_lettering, pixels_agree

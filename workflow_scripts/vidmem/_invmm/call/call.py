@@ -29,6 +29,7 @@ from ..._config.audit import RECIPES, inversion_keys
 from ..._config.descriptors import AUTO, INTERCHANGEABLE, SSCD, weights_name, with_network
 from ..._config.schema import Config
 from ..._models.borrowing import borrowed
+from ..._models.fitting.choice import stated_loading
 from ..._models.generation.limits import needs_caption
 from ..._models.modular.classic_form import classic_view
 from ..._models.named_function import call_function, split_name
@@ -42,7 +43,6 @@ from ..._upgrade.wrapped_samplers import inversion_recipe
 from ..._weights.choice import choose_for_inversion
 from ..._weights.fetch import fetch_weights, file_name, local_weights
 from ..._weights.pinned import Network, origin_of, weights_hash
-from ..._workflow.loading.choice import stated_loading
 from ...errors import VidmemError
 from ..check_words import sampler_lines
 from ..method.engine import Inverter

@@ -13,10 +13,10 @@ import numpy as np
 from tqdm import tqdm
 
 from ..._base.hashes import hash_frames
+from ..._inputs.video.frames import fit_frames
 from ..._models.loading import frozen
 from ..._models.networks.offloaded_gradients import one_network_at_a_time
 from ..._models.networks.precision import networks_of
-from ..._video.frames import fit_frames
 from ..method.adapters import InvertibleModel
 from ..method.engine import Inverter, Target
 from ..method.membership import denoising_loss

@@ -15,10 +15,10 @@ from ..._api.python_objects import is_path
 from ..._base.hashes import hash_frames
 from ..._base.machine.system import stand_in
 from ..._config.schema import Config
-from ..._datasets.items.item import Item
-from ..._datasets.layouts import is_still
-from ..._datasets.reading import read_clips
-from ..._listing.corpus import list_source, mark_repeats
+from ..._inputs.datasets.items.item import Item
+from ..._inputs.datasets.layouts import is_still
+from ..._inputs.datasets.reading import read_clips
+from ..._inputs.listing.corpus import list_source, mark_repeats
 from ...errors import USABLE, VidmemError
 
 SMALL = [16, 16]

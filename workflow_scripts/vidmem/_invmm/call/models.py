@@ -27,25 +27,25 @@ from ..._base.machine.devices import Device
 from ..._base.store import save_json
 from ..._config.model_locations import hub_repository, parts_of
 from ..._config.schema import Config
+from ..._inputs.setup.folder_options import OF_MODEL
+from ..._inputs.setup.saved_model import first_frame_of, model_entry, settings_of_model
 from ..._models.borrowing import check_pipeline
 from ..._models.built_sizes import count_parameters
 from ..._models.download import record_of_files
-from ..._models.named_function import files_of
-from ..._models.networks.precision import networks_of
-from ..._models.saved_files import with_commits
-from ..._models.wrapping.loaded_settings import loaded_settings
-from ..._models.wrapping.pipelines import WrappedPipeline
-from ..._workflow.loading.generation import is_placed_by_others
-from ..._workflow.loading.machines import machine_of
-from ..._workflow.preflight.model_sizes import (
+from ..._models.fitting.generation import is_placed_by_others
+from ..._models.fitting.machines import machine_of
+from ..._models.fitting.model_sizes import (
     check_adapters,
     check_invertible,
     check_other_scheduler,
     check_saved_frames,
     check_saved_size,
 )
-from ..._workflow.setup.folder_options import OF_MODEL
-from ..._workflow.setup.saved_model import first_frame_of, model_entry, settings_of_model
+from ..._models.named_function import files_of
+from ..._models.networks.precision import networks_of
+from ..._models.saved_files import with_commits
+from ..._models.wrapping.loaded_settings import loaded_settings
+from ..._models.wrapping.pipelines import WrappedPipeline
 from ...errors import VidmemError
 from ..method.adapters import InvertibleModel
 from ..method.inputs import load_model

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from ..._workflow.setup.folder_options import OFFLOADS
+from ..._inputs.setup.folder_options import OFFLOADS
 from ...errors import VidmemError
 
 

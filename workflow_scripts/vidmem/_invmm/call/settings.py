@@ -11,11 +11,11 @@ from pathlib import Path
 
 from ..._base.text import short_name, some
 from ..._config.schema import Config
-from ..._datasets.layouts import is_still
+from ..._inputs.datasets.layouts import is_still
+from ..._inputs.setup.folder_audit import completed_config, with_source_keys
+from ..._inputs.setup.sides import add_keys, settle
 from ..._models.saved_configs import per_latent
 from ..._models.trainer_outputs import place_trainings, unloaded_weights
-from ..._workflow.setup.folder_audit import completed_config, with_source_keys
-from ..._workflow.setup.sides import add_keys, settle
 from ...errors import VidmemError
 from ..method.plans import OWN_SAMPLER, PRESETS, InversionPlan, configured_plan
 from ..planning.needs import unfit_settings

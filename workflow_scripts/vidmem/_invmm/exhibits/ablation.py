@@ -9,13 +9,13 @@ import matplotlib.pyplot as plt
 import numpy as np
 import pandas as pd
 
-from ..._audit.report.exhibits.charts import decimal_ticks
-from ..._audit.report.exhibits.column_figures import LINE, WIDTH, fitted_line
-from ..._audit.report.exhibits.figures import PALETTE, STYLE
-from ..._audit.report.exhibits.paper_files import Heading, PaperFigure, PaperTable, decimals, printed_table, without_repeats
-from ..._audit.report.exhibits.table_cells import DASH
-from ..._audit.report.exhibits.table_files import counted, level_words
 from ..._config.descriptor_words import with_descriptor
+from ..._report.exhibits.charts import decimal_ticks
+from ..._report.exhibits.column_figures import LINE, WIDTH, fitted_line
+from ..._report.exhibits.figures import PALETTE, STYLE
+from ..._report.exhibits.paper_files import Heading, PaperFigure, PaperTable, decimals, printed_table, without_repeats
+from ..._report.exhibits.table_cells import DASH
+from ..._report.exhibits.table_files import counted, level_words
 from ..method.experiments import ALL_IMAGES
 
 SUBJECT = "Ablation of the weight of the KL divergence"

@@ -7,7 +7,9 @@ from typing import Any
 
 import pandas as pd
 
-from ..._audit.report.exhibits.paper_files import (
+from ..._config.audit import absent_group_lists
+from ..._config.descriptor_words import is_sscd, with_descriptor
+from ..._report.exhibits.paper_files import (
     Heading,
     PaperTable,
     decimals,
@@ -15,12 +17,10 @@ from ..._audit.report.exhibits.paper_files import (
     without_empty_columns,
     without_repeats,
 )
-from ..._audit.report.exhibits.run import Run
-from ..._audit.report.exhibits.table_cells import DASH
-from ..._audit.report.exhibits.table_files import counted, level_words
-from ..._audit.report.exhibits.table_words import FEW_IMAGES, RANKING
-from ..._config.audit import absent_group_lists
-from ..._config.descriptor_words import is_sscd, with_descriptor
+from ..._report.exhibits.run import Run
+from ..._report.exhibits.table_cells import DASH
+from ..._report.exhibits.table_files import counted, level_words
+from ..._report.exhibits.table_words import FEW_IMAGES, RANKING
 from ..method.experiments import FALSE_POSITIVE_RATE
 from ..method.plans import FIXED_WEIGHT, configured_plan
 

@@ -9,9 +9,9 @@ import cv2
 import numpy as np
 import pandas as pd
 
-from ..._audit.report.pages.rendering import data_address, render_page
-from ..._audit.report.pages.thumbnails import JPEG_OPTIONS
 from ..._base.text import on_one_line
+from ..._report.pages.rendering import data_address, render_page
+from ..._report.pages.thumbnails import JPEG_OPTIONS
 from ..check_words import REASONS
 from ..summary import HELD_OUT, MEMBER, SKIPPED, InvertedItem, answer_lines, copies_text, item_name, score_text, verified_text
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pandas as pd
 
-from ..._audit.report.exhibits.paper_files import draw_paper_figure, save_paper_table
-from ..._audit.report.exhibits.run import Run
 from ..._base.store import stacked
+from ..._report.exhibits.paper_files import draw_paper_figure, save_paper_table
+from ..._report.exhibits.run import Run
 from ..method.experiments import ablation_table, detection_table
 from .ablation import ablation_exhibit, ablation_figure
 from .detection import descriptors_of, detection_exhibit, why_not_compared

@@ -10,7 +10,9 @@ import matplotlib.pyplot as plt
 import numpy as np
 import pandas as pd
 
-from ..._audit.report.exhibits.charts import (
+from ..._base.text import as_stated, some
+from ..._inputs.datasets.clip_frames import Frames
+from ..._report.exhibits.charts import (
     REPEATS,
     decimal_ticks,
     label_panel,
@@ -19,15 +21,13 @@ from ..._audit.report.exhibits.charts import (
     name_ticks,
     panel_grid,
 )
-from ..._audit.report.exhibits.column_figures import LINE, WIDTH, Panel, fitted_lines, packed, page_figure, words_figure
-from ..._audit.report.exhibits.figures import HELDOUT, IMAGE, MEMBER, PALETTE, STYLE, hollow_note, points, strip
-from ..._audit.report.exhibits.pair_panels import IMAGE_HEIGHT, has_one_label, in_a_row
-from ..._audit.report.exhibits.run import Run
-from ..._audit.report.exhibits.table_files import area, counted
-from ..._audit.report.exhibits.table_layouts import side_by_side
-from ..._audit.report.exhibits.table_words import FEW_IMAGES, duplication, term
-from ..._base.text import as_stated, some
-from ..._datasets.clip_frames import Frames
+from ..._report.exhibits.column_figures import LINE, WIDTH, Panel, fitted_lines, packed, page_figure, words_figure
+from ..._report.exhibits.figures import HELDOUT, IMAGE, MEMBER, PALETTE, STYLE, hollow_note, points, strip
+from ..._report.exhibits.pair_panels import IMAGE_HEIGHT, has_one_label, in_a_row
+from ..._report.exhibits.run import Run
+from ..._report.exhibits.table_files import area, counted
+from ..._report.exhibits.table_layouts import side_by_side
+from ..._report.exhibits.table_words import FEW_IMAGES, duplication, term
 from ..method.acceptance import SIMILARITY
 from ..method.chance import COLUMNS as CHANCE_COLUMNS
 from ..method.chance import inverted_row

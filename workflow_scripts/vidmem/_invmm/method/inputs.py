@@ -18,7 +18,7 @@ from ..._base.logs import LOGGER
 from ..._base.machine.devices import Device, torch_device
 from ..._base.machine.number_formats import check_precision
 from ..._base.store import stacked
-from ..._datasets.clip_frames import Frames
+from ..._inputs.datasets.clip_frames import Frames
 from ..._models.generation.limits import check_request
 from ..._models.generation_spec import GenerationSpec
 from ..._models.loading import load_pipeline

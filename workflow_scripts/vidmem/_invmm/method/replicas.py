@@ -33,8 +33,8 @@ from ..._audit.verify.moments import SAMPLE_REACH_S, SOURCE_REACH_S, Moment
 from ..._audit.verify.pairs import Pair
 from ..._audit.verify.rivals import MAX_DISTANCE_RATIO, MAX_RIVALS, Rival
 from ..._base.hashes import hash_frames
-from ..._datasets.recording import Recording
-from ..._video.frames import fit_frames
+from ..._inputs.datasets.recording import Recording
+from ..._inputs.video.frames import fit_frames
 
 Describe = Callable[[np.ndarray], np.ndarray]
 """Function from frames uint8 [M, H, W, 3] to descriptors float [M, d], unit norm."""

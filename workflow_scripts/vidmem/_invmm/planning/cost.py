@@ -12,16 +12,16 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from ..._base.machine.number_formats import FLOAT32_ALONE
+from ..._base.quantities import duration, size_of
+from ..._base.spans import Span
 from ..._config.schema import Config
+from ..._models.fitting.choice import LARGE, Loading, choose_loading, configured_loading, is_slow_in_float32, loading_line
+from ..._models.fitting.denoiser_time import TRANSFER_SPEED, denoiser_cost
+from ..._models.fitting.machines import Machine, machine_of
 from ..._models.network_cost import NetworkCost, Passes, passes_that_fit
 from ..._models.saved_configs import saved_scheduler
 from ..._models.saved_files import BYTES, find_model, hub_cache, least_memory, parameter_counts
 from ..._models.schedulers import FLOW, noising_of
-from ..._workflow.estimate.quantities import duration, size_of
-from ..._workflow.estimate.spans import Span
-from ..._workflow.loading.choice import LARGE, Loading, choose_loading, configured_loading, is_slow_in_float32, loading_line
-from ..._workflow.loading.denoiser_time import TRANSFER_SPEED, denoiser_cost
-from ..._workflow.loading.machines import Machine, machine_of
 from ...errors import VidmemError
 
 PASS_S, FRAME_S = 0.01, 0.1

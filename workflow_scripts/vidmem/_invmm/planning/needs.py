@@ -6,13 +6,13 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from ..._base.json_objects import read_object
+from ..._base.needs import Need
 from ..._config.schema import Config
 from ..._models.saved_configs import saved_scheduler
 from ..._models.saved_files import find_model
 from ..._models.saved_index import index_file, listed_components
 from ..._models.schedulers import DIFFUSION, FLOW, noising_of
 from ..._models.signatures import FRAMES, call_of, settings_of, starts_from_image
-from ..._workflow.preflight.needs import Need
 
 
 def inversion_needs(inversions: Mapping[str, Config], cache: Path) -> list[Need]:

@@ -18,8 +18,8 @@ from ..._base.machine.faults import PAUSES_S, is_out_of_memory, is_too_large, ra
 from ..._base.machine.number_formats import check_precision
 from ..._base.seeding import seed_of, torch_stream
 from ..._base.step_times import StepTimes
-from ..._video.frames import fit_frames
-from ..._video.resizing import has_aspect_of
+from ..._inputs.video.frames import fit_frames
+from ..._inputs.video.resizing import has_aspect_of
 from ...errors import VidmemError
 from ..generation_spec import GenerationSpec
 from ..loading import load_pipeline, plain_tokenizer

@@ -19,11 +19,11 @@ from ..._base.logs import LOGGER, progress
 from ..._base.seeding import seed_of
 from ..._base.step_times import StepTimes, save_times
 from ..._base.store import ArrayWriter, load_array, save_array, save_json, save_table
-from ..._datasets.at_model_size import UNSHRUNK, leading_frames, sources_at
-from ..._datasets.clip_frames import Frames
-from ..._video.frames import fit_frames
-from ..._video.information import frame_information, why_empty
-from ..._video.resizing import has_aspect_of
+from ..._inputs.datasets.at_model_size import UNSHRUNK, leading_frames, sources_at
+from ..._inputs.datasets.clip_frames import Frames
+from ..._inputs.video.frames import fit_frames
+from ..._inputs.video.information import frame_information, why_empty
+from ..._inputs.video.resizing import has_aspect_of
 from ...errors import VidmemError
 from .adapter import PipelineAdapter, Request, Sample
 

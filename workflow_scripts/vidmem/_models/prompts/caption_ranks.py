@@ -13,7 +13,7 @@ import pandas as pd
 from ..._base.clip_table import REFERENCE_SPLITS
 from ..._base.identity import video_of
 from ..._base.logs import LOGGER
-from ..._datasets.items.item import CAPTION_ROWS, stated_rows
+from ..._inputs.datasets.items.item import CAPTION_ROWS, stated_rows
 from .captions import text_hashes
 
 MOST_DUPLICATES = "most_near_duplicates"

@@ -25,10 +25,10 @@ from ..._base.seeding import seed_of
 from ..._base.text import on_one_line
 from ..._config.audit import Audit, generation_keys
 from ..._config.descriptor_words import descriptor_note, descriptor_of
-from ..._datasets.clip_frames import Frames
+from ..._inputs.datasets.clip_frames import Frames
+from ..._inputs.listing.own_clips import listed_clips, own_clips
 from ..._invmm.method.engine import Target
 from ..._invmm.method.inputs import CALLED, LOADED
-from ..._listing.own_clips import listed_clips, own_clips
 from ..._models.denoising.called_model import CalledModel
 from ..._models.denoising.latent_layout import UnservedModel
 from ..._models.generation.adapter import adapter_of

@@ -13,8 +13,8 @@ from ..._base.hashes import hash_frames
 from ..._base.identity import hash_text
 from ..._base.logs import progress
 from ..._base.store import load_table, save_table
+from ..._inputs.video.frames import fit_frames
 from ..._invmm.method.engine import Target
-from ..._video.frames import fit_frames
 from .looks import looks_of
 from .orientation import AskedModel, upright_evidence
 

@@ -9,8 +9,8 @@ from typing import Any
 import matplotlib.pyplot as plt
 import numpy as np
 
-from ..._audit.report.pages.rendering import data_address, render_page
 from ..._base.text import on_one_line
+from ..._report.pages.rendering import data_address, render_page
 from .evidence import BLIND_LEVEL, LEVEL
 
 

@@ -16,13 +16,13 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
-from ..._datasets.items.item import Item
-from ..._datasets.items.places import ARRAY, array_name, parse_part
-from ..._listing.examples.assembly import CACHE, KINDS, MASK, Examples
-from ..._listing.examples.list_rows import ENDINGS
-from ..._listing.examples.part_names import ending_of
-from ..._listing.examples.trainer_folders import WEIGHTS
-from ..._listing.folders.media_tables import TABLES
+from ..._inputs.datasets.items.item import Item
+from ..._inputs.datasets.items.places import ARRAY, array_name, parse_part
+from ..._inputs.listing.examples.assembly import CACHE, KINDS, MASK, Examples
+from ..._inputs.listing.examples.list_rows import ENDINGS
+from ..._inputs.listing.examples.part_names import ending_of
+from ..._inputs.listing.examples.trainer_folders import WEIGHTS
+from ..._inputs.listing.folders.media_tables import TABLES
 
 OF_CACHES = re.compile(r"cache|latent|\dx\d|_te\.", re.I)
 """What tells the path of cached latents from that of weights."""

@@ -20,11 +20,11 @@ from ..._base.store import load_csv, load_tables, save_csv, save_json, save_text
 from ..._base.text import some
 from ..._config.descriptor_words import descriptor_note, descriptor_of, is_sscd
 from ..._config.first_pass import stored_preset
-from ..._datasets.items.item import Item
-from ..._datasets.items.roles import SIDE_FILES
-from ..._datasets.recording import Recording
-from ..._listing.corpus import list_corpus
-from ..._listing.examples.assembly import examples_of, parts_of
+from ..._inputs.datasets.items.item import Item
+from ..._inputs.datasets.items.roles import SIDE_FILES
+from ..._inputs.datasets.recording import Recording
+from ..._inputs.listing.corpus import list_corpus
+from ..._inputs.listing.examples.assembly import examples_of, parts_of
 from ..._weights.pinned import weights_in
 from .answer import answer_of
 from .changes import changes_of

@@ -14,11 +14,11 @@ import pandas as pd
 from ..._audit.keeping.tables import TRAINING
 from ..._base.machine.system import legal_name, relative
 from ..._base.store import save_csv, write_atomic
-from ..._datasets.items.item import Item, readable
-from ..._datasets.items.places import ARRAY, PAGE, array_name, parse_part
-from ..._listing.examples.assembly import Examples
-from ..._listing.examples.set_files import loose_files
-from ..._listing.folders.episode_lists import folder_of
+from ..._inputs.datasets.items.item import Item, readable
+from ..._inputs.datasets.items.places import ARRAY, PAGE, array_name, parse_part
+from ..._inputs.listing.examples.assembly import Examples
+from ..._inputs.listing.examples.set_files import loose_files
+from ..._inputs.listing.folders.episode_lists import folder_of
 from ..._records.outputs.duplicates import ALL_FILES
 from .deletable import verdicts
 

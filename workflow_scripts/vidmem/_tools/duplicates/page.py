@@ -10,13 +10,13 @@ import numpy as np
 
 from ..._audit.footage.shared_footage import DUPLICATE, INTRO, OVERLAP, SCENE
 from ..._audit.keeping.tables import Tables
-from ..._audit.report.pages.page_rows import labels_for_viewer
-from ..._audit.report.pages.previews import LEAST_PAIRS, ROOM, Shown, Side, previews
-from ..._audit.report.pages.rendering import data_address, render_page
-from ..._audit.report.pages.source_files import SourceFiles
 from ..._audit.verify.grades import COPY, UNRELATED
-from ..._datasets.recording import Recordings
+from ..._inputs.datasets.recording import Recordings
 from ..._records.match import score_text
+from ..._report.pages.page_rows import labels_for_viewer
+from ..._report.pages.previews import LEAST_PAIRS, ROOM, Shown, Side, previews
+from ..._report.pages.rendering import data_address, render_page
+from ..._report.pages.source_files import SourceFiles
 from .answer import is_in_doubt, span_words
 from .changes import is_decided
 

@@ -33,7 +33,7 @@ from ..._audit.verify.candidates import Keyframes, keyframes_of
 from ..._base.clip_table import usable
 from ..._base.identity import video_of
 from ..._base.logs import progress
-from ..._datasets.recent_frames import holding_frames
+from ..._inputs.datasets.recent_frames import holding_frames
 from ...errors import ClipError
 from .neighbours import Neighbours, worth_a_test
 

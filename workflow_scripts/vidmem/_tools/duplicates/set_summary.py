@@ -10,8 +10,8 @@ from typing import Any
 import pandas as pd
 
 from ..._base.text import on_one_line, some
-from ..._datasets.items.item import readable
-from ..._listing.examples.assembly import Examples
+from ..._inputs.datasets.items.item import readable
+from ..._inputs.listing.examples.assembly import Examples
 from .answer import EXAMPLES, examples
 
 CHANGES = {

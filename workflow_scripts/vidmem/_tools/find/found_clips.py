@@ -10,19 +10,19 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ..._audit.report.corpus_counts import counts_of
-from ..._audit.report.exhibits.playable_clips import side_by_side, write_mp4
-from ..._audit.report.exhibits.run import Run
-from ..._audit.report.match_rows import training_file
-from ..._audit.report.pages.rendering import HEIGHT, data_address, render_page
-from ..._audit.report.phrases import versions_clause
 from ..._audit.verify.grades import TEMPLATE
 from ..._base.text import on_one_line
-from ..._datasets.clip_frames import Frames
-from ..._datasets.sample_provenance import file_of
+from ..._inputs.datasets.clip_frames import Frames
+from ..._inputs.datasets.sample_provenance import file_of
+from ..._inputs.video.frames import fit_frames
 from ..._metrics.registry import KINDS
 from ..._records.outputs.tools import FIND
-from ..._video.frames import fit_frames
+from ..._report.corpus_counts import counts_of
+from ..._report.exhibits.playable_clips import side_by_side, write_mp4
+from ..._report.exhibits.run import Run
+from ..._report.match_rows import training_file
+from ..._report.pages.rendering import HEIGHT, data_address, render_page
+from ..._report.phrases import versions_clause
 
 ROLES = {"training": "Training data of {}", "held out": "Held-out data of {}", "generated": "Samples of {}"}
 """What a searched set is -> words for it; a corpus or the label of a model stands for {}."""

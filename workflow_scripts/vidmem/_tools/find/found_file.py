@@ -19,7 +19,6 @@ from ..._audit.pipeline.records import Corpus, Matches, Video
 from ..._audit.pipeline.search import search
 from ..._audit.pipeline.settings import settings_of
 from ..._audit.pipeline.verify import verify
-from ..._audit.report.exhibits.run import Run
 from ..._audit.search.file_search import FileSearch, searched_set
 from ..._audit.sources.table import versions_in
 from ..._audit.verify.grades import TEMPLATE, template_words
@@ -28,11 +27,12 @@ from ..._base.levels import checked_levels
 from ..._base.logs import progress
 from ..._base.run_scratch import temporary_folder
 from ..._config.audit import Audit
-from ..._datasets.reading import wanted_of
-from ..._datasets.recording import Recording
-from ..._listing.whole_file import FILE_SET, file_items, item_of_file, read_file
+from ..._inputs.datasets.reading import wanted_of
+from ..._inputs.datasets.recording import Recording
+from ..._inputs.listing.whole_file import FILE_SET, file_items, item_of_file, read_file
+from ..._inputs.video.tiff_pages import is_stack
 from ..._metrics.registry import KINDS, metric_of
-from ..._video.tiff_pages import is_stack
+from ..._report.exhibits.run import Run
 from ...errors import ClipError, VidmemError
 from .found_clips import found_rows, rows_to_show, searched_sets
 

@@ -22,11 +22,11 @@ from pathlib import Path
 
 from ..._base.folder_walk import walk_folder
 from ..._base.machine.faults import suppress_file_faults
-from ..._datasets.formats.event_files import Logged, list_images
-from ..._datasets.items.item import is_event_file
-from ..._listing.folders.tree import ARRAYS
-from ..._listing.trainers.name_parts import FOOTAGE_SUFFIXES, is_named_as_samples
-from ..._video.files import state_of
+from ..._inputs.datasets.formats.event_files import Logged, list_images
+from ..._inputs.datasets.items.item import is_event_file
+from ..._inputs.listing.folders.tree import ARRAYS
+from ..._inputs.listing.trainers.name_parts import FOOTAGE_SUFFIXES, is_named_as_samples
+from ..._inputs.video.files import state_of
 from .file_ends import TEMPORARY_NAME, has_end
 
 QUIET_S = 0.4

@@ -18,22 +18,22 @@ from ..._config.completion import complete_config
 from ..._config.descriptors import CHOSEN
 from ..._config.paths import Origin, resolve_paths
 from ..._config.schema import Config, load_schema
-from ..._datasets.items.places import files_of
-from ..._listing.samples.inputs import Inputs
-from ..._listing.samples.listing import as_source, list_made
-from ..._listing.trainers.name_parts import ARRAY_SUFFIX
+from ..._inputs.datasets.items.places import files_of
+from ..._inputs.listing.samples.inputs import Inputs
+from ..._inputs.listing.samples.listing import as_source, list_made
+from ..._inputs.listing.trainers.name_parts import ARRAY_SUFFIX
+from ..._inputs.setup.data_defaults import footage_of
+from ..._inputs.setup.descriptor import keep_descriptor, restate_descriptor, settle_networks
+from ..._inputs.setup.folder_audit import configuration_of, stored_configuration
+from ..._inputs.setup.inventory import inventory
+from ..._inputs.setup.sample_kinds import key_of, kind_of
+from ..._inputs.setup.sheet_keys import training_sizes
+from ..._inputs.setup.sides import add_keys, settle
+from ..._inputs.setup.training_sources import source_lines
+from ..._inputs.setup.training_steps import check_sample_names
+from ..._inputs.setup.user_edits import save_configuration
 from ..._run.door import RunFolder
-from ..._workflow.setup.data_defaults import footage_of
-from ..._workflow.setup.descriptor import keep_descriptor, restate_descriptor, settle_networks
-from ..._workflow.setup.folder_audit import configuration_of, stored_configuration
-from ..._workflow.setup.inventory import inventory
-from ..._workflow.setup.sample_kinds import key_of, kind_of
-from ..._workflow.setup.sheet_keys import training_sizes
-from ..._workflow.setup.sides import add_keys, settle
-from ..._workflow.setup.training_sources import source_lines
-from ..._workflow.setup.training_steps import check_sample_names
-from ..._workflow.setup.user_edits import save_configuration
-from ..._workflow.sizing.stored import read_record, update_record
+from ..._run.record import read_record, update_record
 from ...errors import VidmemError
 from .arrivals import Snapshot, may_become_sample
 

@@ -11,10 +11,10 @@ Special cases:
 from __future__ import annotations
 
 from ..._audit.decide.answers import REPLAYS
-from ..._audit.report.checkpoint_lines import rows_of_run
-from ..._listing.trainers.conventions import WANDB
+from ..._inputs.listing.trainers.conventions import WANDB
 from ..._records.checkpoints import RunVerdict
 from ..._records.verdict import ModelVerdict, Verdict
+from ..._report.checkpoint_lines import rows_of_run
 
 
 def stops_training(verdict: Verdict, on_copies: bool, on_memorized: bool) -> bool:

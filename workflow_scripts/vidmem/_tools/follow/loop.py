@@ -29,16 +29,16 @@ from tqdm import tqdm
 from ..._audit.growing_audit import GrowingAudit, Samples
 from ..._audit.pipeline.listed_videos import training_videos
 from ..._audit.pipeline.settings import settings_of
-from ..._audit.report.empty_audit import nothing_compared
 from ..._base.cache import UnnamedCache, chosen_cache, forget_claims, using
 from ..._base.logs import BAR, allow_open_files
 from ..._base.machine.faults import MachineError, naming_machine_faults
 from ..._base.text import on_one_line, some
 from ..._config.audit import Audit
 from ..._config.schema import Config
-from ..._listing.corpus import list_corpus
-from ..._listing.samples.first_frames import NoSampleFitsError
+from ..._inputs.listing.corpus import list_corpus
+from ..._inputs.listing.samples.first_frames import NoSampleFitsError
 from ..._records.verdict import Verdict
+from ..._report.empty_audit import nothing_compared
 from ..._run.door import RunFolder
 from ..._weights.choice import network_of
 from ..._weights.fetch import fetch_weights

@@ -11,11 +11,11 @@ from typing import Any, TextIO
 
 from ..._api.results import read_matches, strongest_first
 from ..._audit.growing_audit import Samples
-from ..._audit.report.phrases import match_sentence
 from ..._base.text import on_one_line, short_name, some
 from ..._metrics.registry import KINDS
 from ..._records.match import Match, score_text
 from ..._records.verdict import Verdict
+from ..._report.phrases import match_sentence
 from .failing import may_count_inputs
 
 MAX_NAMED = 20

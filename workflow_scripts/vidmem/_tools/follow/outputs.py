@@ -6,19 +6,19 @@ import json
 from functools import partial
 from pathlib import Path
 
-from ..._audit.report.exhibits import calibration, corpus, detection, matches, memorization
-from ..._audit.report.exhibits.catalogue import PAGE_FIGURES, TABLES, why_empty
-from ..._audit.report.exhibits.run import Run
-from ..._audit.report.pages.audit_page import write_report
-from ..._audit.report.statement import save_verdict
 from ..._base.store import save_table, writing
 from ..._config.audit import Audit, audited_keys
 from ..._config.schema import Config
-from ..._listing.samples.skipped_stages import not_done_for_files
+from ..._inputs.listing.samples.skipped_stages import not_done_for_files
+from ..._inputs.video.files import state_of
 from ..._records.verdict import Verdict
-from ..._video.files import state_of
-from ..._workflow.followed_files import WORKING_FOLDER, note_followed
-from ..._workflow.outdated_verdict import put_aside_former_files, remove_outdated
+from ..._report.exhibits import calibration, corpus, detection, matches, memorization
+from ..._report.exhibits.catalogue import PAGE_FIGURES, TABLES, why_empty
+from ..._report.exhibits.run import Run
+from ..._report.pages.audit_page import write_report
+from ..._report.statement import save_verdict
+from ..._run.followed_files import WORKING_FOLDER, note_followed
+from ..._run.outdated_verdict import put_aside_former_files, remove_outdated
 from .stopping import Stop
 
 

@@ -17,13 +17,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ..._audit.report.phrases import part_of, searched_share, things
 from ..._base.text import on_one_line, percent
 from ..._config.descriptors import ON_GPU
 from ..._metrics.registry import KINDS, REGIONS
 from ..._records.coverage import SearchedPart
 from ..._records.values import Kind
 from ..._records.verdict import ModelVerdict, Verdict
+from ..._report.phrases import part_of, searched_share, things
 from ...errors import VidmemError
 from .differences import has_other_method, has_same_samples, networks_of
 from .limits import why_incomplete

@@ -16,11 +16,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ..._audit.report.phrases import only_compared, unsearched_sides
 from ..._base.reasons import Code
 from ..._base.text import on_one_line, some
 from ..._metrics.registry import REGIONS
 from ..._records.verdict import ModelVerdict, Verdict
+from ..._report.phrases import only_compared, unsearched_sides
 from .comparable import check_comparable, has_other_samples, paired_models, shared_kinds, unlike_settings
 from .differences import has_other_method, is_only_measured_otherwise, notes_on_differences
 from .exposure import new_copies, new_sources

@@ -12,12 +12,12 @@ from collections.abc import Iterator, Mapping
 from typing import Literal
 
 from ..._audit.decide.answers import REPLAYS
-from ..._audit.report.no_threshold import why_no_threshold
-from ..._audit.report.outcome import missing_parts
-from ..._audit.report.phrases import lost_seconds, unsplit_files
 from ..._metrics.registry import REGIONS
 from ..._records.values import Kind
 from ..._records.verdict import ModelVerdict, Verdict
+from ..._report.no_threshold import why_no_threshold
+from ..._report.outcome import missing_parts
+from ..._report.phrases import lost_seconds, unsplit_files
 from .rows import NOT_DEFINED, gate_row
 
 LIMITS: dict[str, tuple[Kind, Literal["memorized", "share", "high"]]] = {

@@ -27,13 +27,13 @@ import scipy
 from ..._audit.decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, WORDS, difference_interval
 from ..._audit.decide.recall import Recall
 from ..._audit.decide.rules import above_baseline, above_benchmark
-from ..._audit.report.phrases import things
 from ..._base.reasons import Code
 from ..._base.statistics import Interval, mcnemar, share_interval
 from ..._base.text import percent
 from ..._records.answer import KindVerdict, SomeOf
 from ..._records.values import Kind
 from ..._records.verdict import ModelVerdict
+from ..._report.phrases import things
 from .counts import Counts, counts_of
 from .limits import LIMITS
 from .rows import NOT_DEFINED, TOO_FEW, with_notes

@@ -11,12 +11,12 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ..._audit.report.notes import descriptor_of_models, review_notes
-from ..._audit.report.phrases import only_compared, pairs_warnings, part_of, part_warning, unsearched_sides
 from ..._base.text import sentence
 from ..._config.descriptor_words import descriptor_note
 from ..._config.gate_limits import limits_in
 from ..._records.verdict import ModelVerdict, Verdict
+from ..._report.notes import descriptor_of_models, review_notes
+from ..._report.phrases import only_compared, pairs_warnings, part_of, part_warning, unsearched_sides
 from ...errors import VidmemError
 from .comparison import compare_verdicts
 from .differences import method_note

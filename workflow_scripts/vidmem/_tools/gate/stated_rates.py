@@ -11,10 +11,10 @@ from typing import Any
 from ..._audit.decide.answers import NO_EVIDENCE, REPLAYS, WORDS
 from ..._audit.decide.evidence import FLAGGED_PROMPTS, FLAGGED_SAMPLES, MEMORIZED
 from ..._audit.decide.recall import Recall
-from ..._audit.report.answer_words import ALL_KINDS
 from ..._records.answer import KindVerdict
 from ..._records.values import Counted, Kind
 from ..._records.verdict import ModelVerdict, Verdict
+from ..._report.answer_words import ALL_KINDS
 from .comparable import paired_models
 
 

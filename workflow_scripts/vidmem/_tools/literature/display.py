@@ -9,15 +9,15 @@ from typing import Any
 import pandas as pd
 
 from ..._audit.decide.results import Results
-from ..._audit.report.exhibits.table_files import NOTHING, Exhibit, level_words, number, save_exhibit
-from ..._audit.report.left_out import left_out_of_samples, left_out_of_training
-from ..._audit.report.notes import left_out_notes
-from ..._audit.report.phrases import wrapped
-from ..._audit.report.searched_part import part_warnings
 from ..._base.reasons import REASON_COLUMNS, Code, has_code, reasons_in
 from ..._base.store import save_text
 from ..._base.text import short_name
 from ..._config.descriptor_words import is_sscd, network_name
+from ..._report.exhibits.table_files import NOTHING, Exhibit, level_words, number, save_exhibit
+from ..._report.left_out import left_out_of_samples, left_out_of_training
+from ..._report.notes import left_out_notes
+from ..._report.phrases import wrapped
+from ..._report.searched_part import part_warnings
 from .images import KEEP_APART
 from .scores import SAMPLES, TRAINING
 from .table import EXACT, SSCD_RATE

@@ -32,9 +32,9 @@ from ..._base.store import save_table
 from ..._config.audit import LISTED_SHARDS, Audit
 from ..._config.first_pass import has_first_pass
 from ..._config.schema import Config
-from ..._listing.corpus import list_corpus
-from ..._listing.samples.listing import list_made
-from ..._listing.samples.reading import with_targets
+from ..._inputs.listing.corpus import list_corpus
+from ..._inputs.listing.samples.listing import list_made
+from ..._inputs.listing.samples.reading import with_targets
 
 EXACT = "exact"
 

@@ -17,16 +17,16 @@ from ..._audit.decide.results import Results
 from ..._base.clip_table import usable
 from ..._base.reasons import Code, Reason
 from ..._base.text import short_name
-from ..._datasets.contents import content_at
-from ..._datasets.items.item import Item
-from ..._datasets.items.places import ARRAY, is_joined, is_stack, parse_part
-from ..._datasets.listing_calls import find_items
-from ..._datasets.reading import Wanted, wanted_of
-from ..._datasets.recording import Recording
-from ..._listing.samples.listing import list_made
-from ..._listing.samples.reading import wanted_of_model
-from ..._video.frames import crop_fraction, fit_frames
-from ..._video.reels import Reel
+from ..._inputs.datasets.contents import content_at
+from ..._inputs.datasets.items.item import Item
+from ..._inputs.datasets.items.places import ARRAY, is_joined, is_stack, parse_part
+from ..._inputs.datasets.listing_calls import find_items
+from ..._inputs.datasets.reading import Wanted, wanted_of
+from ..._inputs.datasets.recording import Recording
+from ..._inputs.listing.samples.listing import list_made
+from ..._inputs.listing.samples.reading import wanted_of_model
+from ..._inputs.video.frames import crop_fraction, fit_frames
+from ..._inputs.video.reels import Reel
 from ...errors import ClipError, VidmemError
 
 KEEP_APART = "--sequences never keeps numbered images and the rows of an array apart"

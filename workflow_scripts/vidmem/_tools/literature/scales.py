@@ -19,14 +19,14 @@ import numpy as np
 
 from ..._base.machine.faults import suppress_file_faults
 from ..._base.reasons import REASON_COLUMNS, Code, detail_of, mentions, reasons_in
-from ..._datasets.arrays.range_words import range_in_words, range_of_item
-from ..._datasets.arrays.value_range import UNCERTAIN_RANGE
-from ..._datasets.items.guesses import spread
-from ..._datasets.items.item import STACKS, Item, Place
-from ..._datasets.items.places import FRAMES, MEMBER, parse_part, part_text
-from ..._datasets.reading import content_of
+from ..._inputs.datasets.arrays.range_words import range_in_words, range_of_item
+from ..._inputs.datasets.arrays.value_range import UNCERTAIN_RANGE
+from ..._inputs.datasets.items.guesses import spread
+from ..._inputs.datasets.items.item import STACKS, Item, Place
+from ..._inputs.datasets.items.places import FRAMES, MEMBER, parse_part, part_text
+from ..._inputs.datasets.reading import content_of
+from ..._inputs.video.images import FULL, Look, is_deep, open_picture
 from ..._metrics.pixel_scales import CHANCE
-from ..._video.images import FULL, Look, is_deep, open_picture
 from .images import Images, NotComparable
 
 ONE_SCALE = "the pixel rules need one scale"

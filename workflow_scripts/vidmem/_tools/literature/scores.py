@@ -20,7 +20,7 @@ from ..._audit.sources.table import Sources
 from ..._audit.verify.grades import LEFT_OUT
 from ..._base.store import stacked
 from ..._config.audit import Audit
-from ..._datasets.side_rows import is_clip
+from ..._inputs.datasets.side_rows import is_clip
 from ..._metrics.registry import GSSCD, metric_of
 
 SAMPLES = "samples"

@@ -12,17 +12,17 @@ import pandas as pd
 
 from ... import __version__
 from ..._audit.decide.results import Results
-from ..._audit.report.corpus_counts import counts_of
-from ..._audit.report.coverage import unread_keys, unsplit_sheets
-from ..._audit.report.phrases import sheets_in_words, unread_files
 from ..._base.clip_table import REFERENCE_SPLITS
 from ..._base.reasons import REASON_COLUMNS, Code, Reason, joined, reason_columns
 from ..._config.audit import Audit
-from ..._datasets.sample_provenance import file_of
-from ..._listing.trainers.checkpoint_files import find_weights
-from ..._listing.trainers.sample_names import names_setting, read_sample_names
+from ..._inputs.datasets.sample_provenance import file_of
+from ..._inputs.listing.trainers.checkpoint_files import find_weights
+from ..._inputs.listing.trainers.sample_names import names_setting, read_sample_names
 from ..._metrics.literature import PIXEL_RULES, dataset_similarity
 from ..._records.outputs.tools import LITERATURE
+from ..._report.corpus_counts import counts_of
+from ..._report.coverage import unread_keys, unsplit_sheets
+from ..._report.phrases import sheets_in_words, unread_files
 from ...errors import VidmemError
 from .full_search import EXACT, SettingsOf, full_config, fully_searched
 from .images import size_words

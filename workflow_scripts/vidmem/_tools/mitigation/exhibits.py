@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pandas as pd
 
-from ..._audit.report.exhibits.run import Run
 from ..._audit.search.scores import VerdictRule
+from ..._report.exhibits.run import Run
 from .comparison import COLUMNS, Side, mitigation_row
 
 

@@ -9,7 +9,6 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ..._audit.report.exhibits.run import Run
 from ..._base.machine.devices import Device, torch_device
 from ..._base.statistics import IntervalRule
 from ..._base.store import load_table, save_csv, save_text
@@ -18,6 +17,7 @@ from ..._metrics.registry import GSSCD, OWN
 from ..._models.generation.adapter import adapter_of
 from ..._models.generation.shard import requests_of
 from ..._models.saved_files import with_commits
+from ..._report.exhibits.run import Run
 from .adjustment import AdjustmentPlan
 from .comparison import harmless_magnitude
 from .returns import INVERSION, NOISE, ORDINARY, PROMPT, Challenge, Replay, removed

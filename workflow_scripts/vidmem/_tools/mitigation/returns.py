@@ -12,12 +12,12 @@ from typing import TYPE_CHECKING
 import numpy as np
 import pandas as pd
 
+from ..._inputs.video.frames import fit_frames
 from ..._invmm.method.adapters import InvertibleModel
 from ..._invmm.method.engine import Inverter, Target
 from ..._invmm.method.plans import plan_of
 from ..._metrics.registry import GSSCD, OWN
 from ..._models.generation.adapter import Request
-from ..._video.frames import fit_frames
 from ..._video_paper.method.content import gsscd
 from .adjustment import AdjustmentPlan, adjust_embeddings, adjusted_requests
 

@@ -11,7 +11,7 @@ import pandas as pd
 from ..._audit.keeping.tables import TRAINING
 from ..._base.reasons import Code, is_mainly
 from ..._base.text import on_one_line, percent, short_name, some
-from ..._listing.examples.trainer_folders import SAMPLE
+from ..._inputs.listing.examples.trainer_folders import SAMPLE
 from ...errors import USABLE
 from ..duplicates.answer import examples
 from .side_names import HELD_OUT, LEFT_OUT, SIDES

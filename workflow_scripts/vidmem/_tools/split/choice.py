@@ -26,7 +26,7 @@ from ..._audit.keeping.tables import ON_ONE_SIDE, TRAINING, Tables
 from ..._base.groups import both_ways, components
 from ..._base.reasons import Code, Reason, reason_columns
 from ..._base.seeding import seed_of
-from ..._listing.examples.trainer_folders import SAMPLE
+from ..._inputs.listing.examples.trainer_folders import SAMPLE
 from ..._records.outputs.duplicates import SPLIT_ITEMS
 from ...errors import USABLE
 from .holding_out import Labels

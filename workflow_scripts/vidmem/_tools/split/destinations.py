@@ -9,15 +9,15 @@ from collections import defaultdict
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from ..._datasets.items.item import VIDEO_SUFFIXES
-from ..._datasets.items.roles import TEST_ARRAYS
-from ..._listing.examples.assembly import Examples
-from ..._listing.examples.file_lists import NO_LISTS
-from ..._listing.examples.part_names import CACHES, ending_of, folders_above, of_folder
-from ..._listing.examples.set_files import is_footage
-from ..._listing.examples.trainer_folders import WEIGHTS
-from ..._listing.folders.episode_lists import TRAINING, Placed, episode_files
-from ..._listing.folders.tree import CHECKPOINTS
+from ..._inputs.datasets.items.item import VIDEO_SUFFIXES
+from ..._inputs.datasets.items.roles import TEST_ARRAYS
+from ..._inputs.listing.examples.assembly import Examples
+from ..._inputs.listing.examples.file_lists import NO_LISTS
+from ..._inputs.listing.examples.part_names import CACHES, ending_of, folders_above, of_folder
+from ..._inputs.listing.examples.set_files import is_footage
+from ..._inputs.listing.examples.trainer_folders import WEIGHTS
+from ..._inputs.listing.folders.episode_lists import TRAINING, Placed, episode_files
+from ..._inputs.listing.folders.tree import CHECKPOINTS
 
 CACHE_OF_THE_SET = re.compile(r".*\.cache|aspect_ratio_bucket_.*\.json|dataset_infos\.json|metadata_cache\.json")
 """Indexes of YOLO, SimpleTuner, `datasets` and sd-scripts. With them, a trainer would look for the held-out files."""

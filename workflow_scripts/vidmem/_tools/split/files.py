@@ -18,13 +18,13 @@ from ..._base.levels import option_text
 from ..._base.machine.system import as_typed, relative
 from ..._base.store import save_csv, save_json, save_text
 from ..._config.descriptors import FULL_SIZE, ON_GPU
-from ..._datasets.items.item import Item, readable
-from ..._datasets.items.segments import SEGMENTS
-from ..._listing.corpus import first_of
-from ..._listing.examples.assembly import Examples, examples_of
-from ..._listing.examples.set_files import is_footage
-from ..._listing.folders.episode_lists import remove_episode_lists, save_episode_lists
-from ..._listing.source_names import AUTO, SCENES, File, named_sources, setting_of
+from ..._inputs.datasets.items.item import Item, readable
+from ..._inputs.datasets.items.segments import SEGMENTS
+from ..._inputs.listing.corpus import first_of
+from ..._inputs.listing.examples.assembly import Examples, examples_of
+from ..._inputs.listing.examples.set_files import is_footage
+from ..._inputs.listing.folders.episode_lists import remove_episode_lists, save_episode_lists
+from ..._inputs.listing.source_names import AUTO, SCENES, File, named_sources, setting_of
 from ..._records.outputs.duplicates import FILE_SIDES
 from ...errors import VidmemError
 from ..duplicates.answer import answer_of

@@ -16,7 +16,7 @@ from ..._base.file_faults import file_fault
 from ..._base.hashes import hash_file
 from ..._base.machine.system import relative
 from ..._base.store import save_text, write_atomic
-from ..._listing.examples.set_files import is_footage
+from ..._inputs.listing.examples.set_files import is_footage
 from ...errors import VidmemError
 from .copying import make_copy, make_link
 

@@ -42,20 +42,20 @@ from ..._base.identity import hash_text
 from ..._base.lists.text_encoding import decode_text
 from ..._base.machine.faults import raise_if_machine_fault
 from ..._base.machine.system import legal_name
-from ..._datasets.contents import content_at
-from ..._datasets.formats.archives import read_member
-from ..._datasets.items.item import VIDEO_SUFFIXES, Item
-from ..._datasets.items.places import ARRAY, PAGE, parse_part
-from ..._listing.examples.assembly import MASK, Examples
-from ..._listing.examples.file_lists import ABSOLUTE, Mention
-from ..._listing.examples.namesakes import is_tar
-from ..._listing.examples.part_names import ending_of, folders_above
-from ..._listing.examples.set_files import is_footage
-from ..._listing.folders.caption_lists import PROMPT_LISTS
-from ..._listing.folders.episode_lists import WHOLE_SET, Placed, has_episode_lists
-from ..._listing.folders.folder import REPEATED
-from ..._video.files import check_readable, state_of
-from ..._video.reels import Reel
+from ..._inputs.datasets.contents import content_at
+from ..._inputs.datasets.formats.archives import read_member
+from ..._inputs.datasets.items.item import VIDEO_SUFFIXES, Item
+from ..._inputs.datasets.items.places import ARRAY, PAGE, parse_part
+from ..._inputs.listing.examples.assembly import MASK, Examples
+from ..._inputs.listing.examples.file_lists import ABSOLUTE, Mention
+from ..._inputs.listing.examples.namesakes import is_tar
+from ..._inputs.listing.examples.part_names import ending_of, folders_above
+from ..._inputs.listing.examples.set_files import is_footage
+from ..._inputs.listing.folders.caption_lists import PROMPT_LISTS
+from ..._inputs.listing.folders.episode_lists import WHOLE_SET, Placed, has_episode_lists
+from ..._inputs.listing.folders.folder import REPEATED
+from ..._inputs.video.files import check_readable, state_of
+from ..._inputs.video.reels import Reel
 from ...errors import ClipError
 from .copying import check_room
 from .destinations import Destination, destinations

@@ -19,9 +19,9 @@ import pandas as pd
 
 from ..._base.reasons import Code, code_of
 from ..._base.text import on_one_line, short_name, some
-from ..._listing.examples.set_files import SetFiles
-from ..._listing.folders.lerobot import strays_among
-from ..._video.files import check_file
+from ..._inputs.listing.examples.set_files import SetFiles
+from ..._inputs.listing.folders.lerobot import strays_among
+from ..._inputs.video.files import check_file
 from ...errors import ClipError, VidmemError
 from ..duplicates.answer import examples
 

@@ -33,7 +33,7 @@ import pandas as pd
 
 from ..._base.statistics import Interval, IntervalRule, negatives_needed, tpr_at_fpr
 from ..._config.audit import BY_CLASS
-from ..._listing.samples.skipped_stages import NOT_DONE
+from ..._inputs.listing.samples.skipped_stages import NOT_DONE
 from ..._models.generation.detector_records import DETECTORS, DetectorRecord
 from ..._records.outputs.validation import DETECTION
 from .standard_scores import fit_scales, standard_scores

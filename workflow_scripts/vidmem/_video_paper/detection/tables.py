@@ -9,7 +9,7 @@ import pandas as pd
 from ..._audit.decide.results import Results
 from ..._audit.search.scores import prompt_verdicts
 from ..._base.statistics import negatives_needed
-from ..._listing.samples.skipped_stages import NOT_DONE, NOT_DONE_COLUMNS
+from ..._inputs.listing.samples.skipped_stages import NOT_DONE, NOT_DONE_COLUMNS
 from ..._metrics.registry import KINDS
 from .evaluation import RATE, Calls, as_table, metric_case, model_rows, not_defined_row, planted_cases, why_not_defined
 from .probed_model import ModelGuidance, load_model

@@ -8,12 +8,12 @@ from functools import partial
 import numpy as np
 import pandas as pd
 
-from ..._audit.report.exhibits.best_matches import Pair, best_pairs, run_row
-from ..._audit.report.exhibits.matches import motion_row
-from ..._audit.report.exhibits.paper_files import PaperFigure, draw_paper_figure
-from ..._audit.report.exhibits.run import Run
 from ..._audit.search.pairing import MATCHED
 from ..._config.descriptor_words import content_labels, with_descriptor
+from ..._report.exhibits.best_matches import Pair, best_pairs, run_row
+from ..._report.exhibits.matches import motion_row
+from ..._report.exhibits.paper_files import PaperFigure, draw_paper_figure
+from ..._report.exhibits.run import Run
 from .panels import gallery, image_pairs, motion_pairs
 from .protocol import MOTION_LABEL, RULE, THRESHOLDS, pair_motion, thresholds_of
 from .table1 import KnownPairs

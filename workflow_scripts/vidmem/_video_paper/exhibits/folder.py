@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from ..._audit.report.exhibits.paper_files import save_paper_table
-from ..._audit.report.exhibits.run import Run
 from ..._base.store import save_csv, stacked
+from ..._report.exhibits.paper_files import save_paper_table
+from ..._report.exhibits.run import Run
 from .figures import draw_figures
 from .table1 import controlled_pairs, validation_exhibit, validation_rows
 from .table2 import memorization_exhibit, memorization_rows, scored_pairs

@@ -5,8 +5,8 @@ from __future__ import annotations
 import math
 from collections.abc import Sequence
 
-from ..._audit.report.exhibits.column_figures import LINE, SPACE, Panel, panel_figure
-from ..._audit.report.exhibits.pair_panels import (
+from ..._report.exhibits.column_figures import LINE, SPACE, Panel, panel_figure
+from ..._report.exhibits.pair_panels import (
     BELOW_IMAGES,
     IMAGE_HEIGHT,
     PAIR_HEIGHT,
@@ -18,7 +18,7 @@ from ..._audit.report.exhibits.pair_panels import (
     window_headings,
     window_strips,
 )
-from ..._audit.report.exhibits.paper_files import PaperFigure
+from ..._report.exhibits.paper_files import PaperFigure
 from .protocol import DEFINITION, NO_THRESHOLD, THRESHOLDS
 
 TALLEST = 6.9

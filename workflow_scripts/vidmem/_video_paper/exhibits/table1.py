@@ -23,16 +23,16 @@ from ..._audit.calibrate.validation import known_pairs, moving_clips, unrelated_
 from ..._audit.extract.clip_features import ClipFeatures
 from ..._audit.pipeline.pairs import ALL_FRAMES
 from ..._audit.pipeline.validation import controlled_features
-from ..._audit.report.exhibits.labels import labelled_pairs
-from ..._audit.report.exhibits.paper_files import LABEL, Heading, PaperTable, decimals, printed_table, without_empty_columns
-from ..._audit.report.exhibits.run import Run
-from ..._audit.report.exhibits.table_files import level_words
-from ..._audit.report.exhibits.validation import compare
 from ..._base.seeding import seed_of
 from ..._base.store import stacked
 from ..._base.text import some
 from ..._config.descriptor_words import DEFAULT_DESCRIPTOR, content_labels, is_sscd, with_descriptor
 from ..._metrics.registry import GSSCD, KINDS, OFS, SCENES, metric_of
+from ..._report.exhibits.labels import labelled_pairs
+from ..._report.exhibits.paper_files import LABEL, Heading, PaperTable, decimals, printed_table, without_empty_columns
+from ..._report.exhibits.run import Run
+from ..._report.exhibits.table_files import level_words
+from ..._report.exhibits.validation import compare
 from .protocol import (
     FILTER_NOTE,
     NO_THRESHOLD,

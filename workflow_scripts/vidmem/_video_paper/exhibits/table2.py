@@ -12,15 +12,15 @@ import pandas as pd
 from ..._audit.calibrate.labels import name_by_set
 from ..._audit.decide.evidence import clustered_interval
 from ..._audit.extract.clip_features import check_same_preset
-from ..._audit.report.exhibits.paper_files import LABEL, Heading, PaperTable, decimals, printed_table, without_empty_columns
-from ..._audit.report.exhibits.run import Run
-from ..._audit.report.exhibits.table_files import level_words
-from ..._audit.report.match_rows import training_file
-from ..._audit.report.searched_part import part_warnings
 from ..._audit.search.given_frames import after_inputs, counted_from_start
 from ..._audit.search.pairing import MATCHED
 from ..._base.text import some
-from ..._datasets.sample_provenance import file_of
+from ..._inputs.datasets.sample_provenance import file_of
+from ..._report.exhibits.paper_files import LABEL, Heading, PaperTable, decimals, printed_table, without_empty_columns
+from ..._report.exhibits.run import Run
+from ..._report.exhibits.table_files import level_words
+from ..._report.match_rows import training_file
+from ..._report.searched_part import part_warnings
 from .protocol import (
     DEFINITION,
     FILTER_NOTE,

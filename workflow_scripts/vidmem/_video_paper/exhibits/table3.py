@@ -8,7 +8,11 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ..._audit.report.exhibits.paper_files import (
+from ..._audit.search.pairing import MATCHED
+from ..._base.store import stacked
+from ..._base.text import some
+from ..._records.outputs.video_paper import TABLE_3 as LAYOUT
+from ..._report.exhibits.paper_files import (
     LABEL,
     Heading,
     PaperTable,
@@ -17,13 +21,9 @@ from ..._audit.report.exhibits.paper_files import (
     without_empty_columns,
     without_repeats,
 )
-from ..._audit.report.exhibits.run import Run
-from ..._audit.report.exhibits.table_files import level_words
-from ..._audit.report.exhibits.table_words import CHANCE_AUC, below_chance_note
-from ..._audit.search.pairing import MATCHED
-from ..._base.store import stacked
-from ..._base.text import some
-from ..._records.outputs.video_paper import TABLE_3 as LAYOUT
+from ..._report.exhibits.run import Run
+from ..._report.exhibits.table_files import level_words
+from ..._report.exhibits.table_words import CHANCE_AUC, below_chance_note
 from ..detection.by_steps import detection_by_steps
 from .protocol import (
     DEFINITION,

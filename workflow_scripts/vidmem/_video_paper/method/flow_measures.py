@@ -10,7 +10,7 @@ from functools import cache
 
 import numpy as np
 
-from ..._video.regions import FRAME, Box, cut_region
+from ..._inputs.video.regions import FRAME, Box, cut_region
 from .motion import EPSILON, check_flows
 
 STEP = 0.002

@@ -7,8 +7,8 @@ from pathlib import Path
 
 from ..._config.audit import MODEL_RULES, Audit
 from ..._config.schema import Config
+from ..._inputs.video.resizing import loss_of_resizing
 from ..._models.saved_files import hub_cache, lost_files
-from ..._video.resizing import loss_of_resizing
 from ...errors import VidmemError, fetch_command
 from ..run.context import Run
 from ..run.rule_groups import READING, SAMPLE_READING
@@ -104,7 +104,7 @@ def empty_collection(run: Run) -> Errors:
     """An error for a collection in which nothing might be a clip."""
     if "collection" not in run.plan.due_rules():
         return {}
-    from ..._listing.own_clips import listed_clips
+    from ..._inputs.listing.own_clips import listed_clips
 
     errors = {}
     for path in existing(run.audit.collections):
@@ -129,7 +129,7 @@ def unreadable_lists(run: Run) -> Errors:
 
 def wrong_corpora(run: Run, errors: Errors) -> Errors:
     """An error for each corpus that a job reads and whose lists hold mistakes; none for sources that have an error already."""
-    from ..._listing.hub_datasets import FETCHED
+    from ..._inputs.listing.hub_datasets import FETCHED
 
     read = {job.wildcards.corpus for job in run.plan.due() if job.rule_name in READING}
     known = {name for name in read if errors.keys() & {source["path"] for source in run.config["corpora"][name]["sources"]}}

@@ -36,8 +36,8 @@ def show_loading(run: Run) -> None:
         names = {name for job in run.plan.due() for name in models_of(run.config, job)}
         names.update(run.audit.prompted if run.plan.due_rules() & {"trial", "hidden", "collection"} else ())
     if names and not os.environ.get(TOLD_LOADING):
+        from ..._models.fitting.machines import machine_of_run
         from ..estimate.fitted_models import loading_lines
-        from ..loading.machines import machine_of_run
 
         machine = machine_of_run(run.config["device"], run.invocation.gpu_limit != 0, run.invocation.is_for_cluster)
         tell(loading_lines(run.config, sorted(names), machine))

@@ -39,7 +39,7 @@ def check_index(search: Config) -> None:
 def check_name_pattern(config: Config) -> None:
     """Stop if the pattern for the names of samples is malformed, or matches none."""
     if "sample_names" in config:
-        from ..setup.training_steps import check_sample_names
+        from ..._inputs.setup.training_steps import check_sample_names
 
         with refusing(BAD_CONFIGURATION):
             check_sample_names(config)
@@ -50,7 +50,7 @@ def show_inventory(run: Run) -> None:
     due = run.plan.due_rules()
     reads_names = "sample_names" in run.config and "write_verdict" in due
     if reads_names or due & {*FOOTAGE_READING, "list_prompts", "preflight"}:
-        from ..setup.inventory import inventory
+        from ..._inputs.setup.inventory import inventory
 
         tell(inventory(run.config))
 
@@ -58,7 +58,7 @@ def show_inventory(run: Run) -> None:
 def show_reading(run: Run) -> None:
     """Say before the plan of a user's dry run how the inputs would be read. Those of `vidmem estimate` set MINIATURE."""
     if run.invocation.executor == "dryrun" and MINIATURE not in os.environ:
-        from ..setup.inventory import inventory
+        from ..._inputs.setup.inventory import inventory
 
         check_name_pattern(run.config)
         tell(inventory(run.config, in_full=True))
@@ -67,7 +67,7 @@ def show_reading(run: Run) -> None:
 
 def check_targets(run: Run) -> None:
     """Stop a run whose targets do not fit the configuration, or whose split has no folder."""
-    from ..._listing.fraction import is_partial
+    from ..._inputs.listing.fraction import is_partial
 
     due = run.plan.due_rules()
     corpus = deduplicated_corpus(run.config)
@@ -99,7 +99,7 @@ def check_sources(run: Run) -> None:
     corpora = {job.wildcards.corpus for job in due if job.rule_name == "find_sources"}
     corpora |= {deduplicated_corpus(run.config) for job in due if job.rule_name == "split"}
     for corpus in sorted(corpora):
-        from ..setup.training_sources import source_lines
+        from ..._inputs.setup.training_sources import source_lines
 
         try:
             tell(source_lines(run.config, corpus))

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from ...errors import VidmemError
 
 if TYPE_CHECKING:
-    from ..preflight.needs import Need
+    from ..._base.needs import Need
 
 Errors = dict[str, VidmemError]
 """What is wrong, such as a path -> its error. So a file that a thousand jobs lack is named once."""
@@ -16,6 +16,6 @@ Errors = dict[str, VidmemError]
 
 def errors_of(needs: Iterable[Need], expected: str) -> Errors:
     """An error for each need of the preflight that only the user can meet. `expected` serves a need that states nothing."""
-    from ..preflight.needs import as_error
+    from ..._base.needs import as_error
 
     return {need.name: as_error(need, expected) for need in needs if need.state == "missing"}

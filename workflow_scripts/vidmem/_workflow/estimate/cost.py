@@ -23,6 +23,8 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from ..._base.machine.gpu_driver import visible_gpus
+from ..._base.quantities import number
+from ..._base.spans import Span, total
 from ..._config.audit import MODEL_RULES
 from ..._config.first_pass import stored_estimator, stored_preset
 from ..._config.schema import Config
@@ -32,11 +34,9 @@ from ..sizing.table import costs_of
 from .downloads import download_rows
 from .dry_run import own_name
 from .model_rates import model_rate
-from .quantities import number
 from .rates import OWN_RUN, Rate, find_rate, job_seconds_of, known_rate, machine_factor, rates_by_class
 from .rule_work import Work, network_calls
 from .sizes import size_audit
-from .spans import Span, total
 from .storage import audit_storage
 
 UNITS = {

@@ -8,7 +8,7 @@ from pathlib import Path
 from ..._config.audit import Audit
 from ..._config.model_locations import hub_repository, model_places, named_file, named_models
 from ..._config.schema import Config
-from ..._listing.hub_datasets import located
+from ..._inputs.listing.hub_datasets import located
 from ..._models.kept_conversions import kept_record
 from ..._weights.choice import network_of
 from ..._weights.fetch import cached_weights

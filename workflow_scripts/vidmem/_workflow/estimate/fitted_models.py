@@ -11,11 +11,11 @@ from ..._base.machine.devices import Device, claim_device, claim_for_generation,
 from ..._config.audit import Audit
 from ..._config.schema import Config
 from ..._invmm.planning.cost import inversion_cost
+from ..._models.fitting.choice import Loading, configured_loading, loading_line
+from ..._models.fitting.generation import PLACED_BY_OTHERS, Generation, is_placed_by_others
+from ..._models.fitting.machines import UNSEEN_GPU, Machine, machine_of
 from ..._models.saved_files import find_model, hub_cache, parameter_counts, with_commits
 from ...errors import VidmemError
-from ..loading.choice import Loading, configured_loading, loading_line
-from ..loading.generation import PLACED_BY_OTHERS, Generation, is_placed_by_others
-from ..loading.machines import UNSEEN_GPU, Machine, machine_of
 
 NAMES = "{names}"
 """Stands in a line for the models that it is about."""

@@ -22,12 +22,12 @@ from pathlib import Path
 
 from ..._config.schema import Config
 from ..._invmm.planning.cost import PASS_S, InversionCost
+from ..._models.fitting.choice import DENOISERS
+from ..._models.fitting.denoiser_time import denoiser_cost
+from ..._models.fitting.machines import CORE_SPEED
 from ..._models.network_cost import UNET_OPERATIONS
 from ..._models.saved_files import find_model, hub_cache, parameter_counts
 from ...errors import VidmemError
-from ..loading.choice import DENOISERS
-from ..loading.denoiser_time import denoiser_cost
-from ..loading.machines import CORE_SPEED
 from ..sizing.costs import LARGEST_PIXEL_MODEL, CostModel
 from ..sizing.published_sizes import PUBLISHED
 from .rates import Rate, evaluation_rate

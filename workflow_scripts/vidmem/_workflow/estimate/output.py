@@ -7,9 +7,9 @@ from collections.abc import Sequence
 from dataclasses import asdict
 from typing import Any
 
+from ..._base.quantities import duration, hours, number, size_of
+from ..._base.spans import Span, total
 from .cost import Cost, Estimate
-from .quantities import duration, hours, number, size_of
-from .spans import Span, total
 
 DAY_S = 86_400
 NAMED_S = 600

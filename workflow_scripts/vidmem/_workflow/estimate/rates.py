@@ -21,11 +21,11 @@ import pyarrow.parquet as parquet
 
 from ..._base.code_location import workflow_folder
 from ..._base.machine.system import relative
+from ..._base.spans import Span
 from ..._config.schema import Config, read_yaml
 from ...errors import VidmemError
 from ..feature_origin import computed_by
 from ..sizing.table import FILE, cost_table, costs_of
-from .spans import Span
 from .workload import frames_made, passes, probe_calls
 
 FEATURE_UNITS = ("clip", "frame", "pair")

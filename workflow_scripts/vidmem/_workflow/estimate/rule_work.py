@@ -5,10 +5,10 @@ from __future__ import annotations
 import math
 from dataclasses import dataclass
 
+from ..._base.spans import Span, total
 from ..._config.schema import Config
 from ..._invmm.method.groups import count_groups
 from ..._invmm.planning.cost import inversion_calls
-from .spans import Span, total
 from .workload import Workload, comparison_calls, generation_calls, mitigation_calls, probe_calls
 
 

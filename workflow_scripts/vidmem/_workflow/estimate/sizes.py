@@ -10,9 +10,9 @@ from typing import NamedTuple
 from ..._config.audit import Audit
 from ..._config.schema import Config
 from ..._config.sharding import SHARDING, CorpusSize, sharding_of
-from ..loading.machines import machine_of
+from ..._inputs.setup.counting import LISTED_ITEMS, Count, count_corpus
+from ..._models.fitting.machines import machine_of
 from ..sizing.costs import CostModel
-from ..sizing.counting import LISTED_ITEMS, Count, count_corpus
 from ..sizing.measuring import ASSUMED_FRAME_RATE, assumed_frame_size, measure_corpus, measure_samples
 from ..sizing.quantities import FEWEST_SAMPLE_KEYFRAMES, SetSize, size_of_files
 from ..sizing.sharding import shard_audit

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from ..._base.clip_table import REFERENCE_SPLITS
+from ..._base.spans import Span, total
 from ..._config.completion import BACKGROUND_GRID
 from ..._config.dimension import assumed_dimension
 from ..._config.schema import Config
@@ -10,7 +11,6 @@ from ..._metrics.registry import metric_of
 from ..._models.generation.detector_records import of_every_step
 from ..sizing.quantities import ID_BYTES, SetSize, indexed_vector_bytes
 from .sizes import SizedAudit
-from .spans import Span, total
 from .workload import Workload, frames_made, passes, region_counts
 
 ROW_BYTES = {"guidance": 6.2, "clips": 320, "frames": 6, "pairs": 60, "fixed": 12e6}

@@ -15,19 +15,19 @@ import pandas as pd
 
 from ..._audit.calibrate.region_controls import REGION_CONTROLS
 from ..._base.clip_table import REFERENCE_SPLITS
+from ..._base.spans import Span
 from ..._config.audit import Audit
 from ..._config.coverage import is_whole, searched_corpora
 from ..._config.schema import Config
-from ..._listing.own_layouts import SPLITS
-from ..._listing.samples.listing import list_made
+from ..._inputs.listing.own_layouts import SPLITS
+from ..._inputs.listing.samples.listing import list_made
+from ..._inputs.setup.counting import LISTED_ITEMS, Count, count_corpus
+from ..._inputs.video.regions import region_boxes
 from ..._models.generation.detector_records import asked, probed_steps
 from ..._models.prompts.prompt_lists import load_prompt_list
 from ..._models.signatures import EMBEDDED, FRAMES, call_of, has_true_scale
-from ..._video.regions import region_boxes
 from ...errors import VidmemError
-from ..sizing.counting import LISTED_ITEMS, Count, count_corpus
 from ..sizing.quantities import CONTROLS_PER_CLIP
-from .spans import Span
 
 EDITED = CONTROLS_PER_CLIP
 

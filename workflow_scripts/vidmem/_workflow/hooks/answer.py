@@ -8,19 +8,19 @@ import os
 import sys
 from pathlib import Path
 
-from ..._audit.report.empty_audit import nothing_compared
 from ..._base.identity import hash_text
 from ..._base.machine.system import relative
 from ..._config.audit import Audit, audited_keys
 from ..._config.descriptor_words import descriptor_of
 from ..._config.first_look import VERBOSE
-from ..._invmm.planning.notes import inversion_notes
 from ..._records.verdict import Verdict
-from ..outdated_verdict import OUTDATED, put_aside_if_outdated
+from ..._report.empty_audit import nothing_compared
+from ..._run.outdated_verdict import OUTDATED, put_aside_if_outdated
 from ..run.context import Run
 from ..run.outcome import PAGES, failed_figures
 from ..run.targets import default_paper_files
 from ..run.user_files import existing
+from .inversion_notes import inversion_notes
 
 
 def closing_message(run: Run) -> str:
@@ -36,7 +36,7 @@ def failure_message(run: Run) -> str:
     """What to say when a job has failed: its page, or the files that could not be read, which cause many later errors."""
     if page := _page(run):
         return page
-    from ..._audit.report.clip_counts import unread_so_far
+    from ..._report.clip_counts import unread_so_far
 
     return "\n".join(unread_so_far(Path(run.audit.root)))
 
@@ -105,7 +105,7 @@ def _exhibits_message(run: Run) -> str:
     """What to say after some tables or figures. A verdict that was not looked at may be out of date."""
     lines = _exhibit_folders(run)
     if "paper" in run.invocation.targets:  # no verdict tells of these files
-        from ..._audit.report.clip_counts import unread_so_far
+        from ..._report.clip_counts import unread_so_far
 
         lines = [*unread_so_far(Path(run.audit.root)), *lines]
     older = existing([f"{run.audit.root}/verdict.json", f"{run.audit.root}/report.html"])
@@ -176,8 +176,8 @@ def _stored_verdict(audit: Audit) -> Verdict:
 
 def _verbose_lines(verdict: Verdict) -> list[str]:
     """The summary with every note."""
-    from ..._audit.report.answer_words import ALL_KINDS
-    from ..._audit.report.summary import summary_of_audit
+    from ..._report.answer_words import ALL_KINDS
+    from ..._report.summary import summary_of_audit
 
     return summary_of_audit(list(verdict["models"].values()), ALL_KINDS, verbose=True)
 

@@ -10,13 +10,13 @@ from pathlib import Path
 
 from ..._base.run_scratch import remove_decoded
 from ..._config.audit import FLOW_FOLLOWS
-from ..._datasets.items.guesses import save_guesses
+from ..._inputs.datasets.items.guesses import save_guesses
+from ..._run.outdated_verdict import put_aside_former_files, remove_outdated
 from ..checks.cpu_time import check_cpu_time
 from ..checks.machine import check_gpus, check_installed
 from ..checks.models import show_loading
 from ..checks.needs import check_needs
 from ..checks.settings import check_index, check_name_pattern, check_sources, check_targets, show_inventory, show_reading
-from ..outdated_verdict import put_aside_former_files, remove_outdated
 from ..reruns.contents import InputContents
 from ..reruns.costly_results import check_costly_results, note_costly_jobs
 from ..reruns.finished import has_other_parameters

@@ -13,25 +13,25 @@ from typing import NamedTuple
 
 from ..._audit.calibrate.labels import listed_labels
 from ..._base.clip_table import REFERENCE_SPLITS
+from ..._base.needs import Need, correction, in_words
 from ..._base.statistics import negatives_needed
 from ..._config.audit import absent_group_lists
 from ..._config.coverage import is_whole
 from ..._config.dimension import assumed_dimension
 from ..._config.schema import Config
 from ..._config.sharding import sharding_of
-from ..._datasets.layouts import LAYOUTS
-from ..._datasets.listing_calls import find_items
+from ..._inputs.datasets.layouts import LAYOUTS
+from ..._inputs.datasets.listing_calls import find_items
+from ..._inputs.listing.corpus import LISTED_FILES
+from ..._inputs.listing.hub_datasets import FETCHED
+from ..._inputs.listing.own_layouts import SPLITS
+from ..._inputs.listing.samples.listing import list_made
+from ..._inputs.setup.counting import LISTED_ITEMS, Count, count_corpus
 from ..._invmm.method.groups import Groups
-from ..._listing.corpus import LISTED_FILES
-from ..._listing.hub_datasets import FETCHED
-from ..._listing.own_layouts import SPLITS
-from ..._listing.samples.listing import list_made
 from ..._metrics.registry import metric_of
 from ..._models.prompts.prompt_lists import load_prompt_list
 from ..._models.signatures import is_unconditional
 from ...errors import VidmemError
-from ..sizing.counting import LISTED_ITEMS, Count, count_corpus
-from .needs import Need, correction, in_words
 
 GENERATED = re.compile(r"-s\d+$")
 """End of the ids of generated clips: the number of the sample."""

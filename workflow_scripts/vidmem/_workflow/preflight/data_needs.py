@@ -10,17 +10,17 @@ from pathlib import Path
 
 from ..._audit.calibrate.labels import label_rows_of
 from ..._base.folder_walk import first_files
+from ..._base.needs import Need, correction, in_words
 from ..._config.schema import Config
-from ..._datasets.formats.published_layouts import root_of
-from ..._datasets.items.item import DOWNLOADED, HASHES, IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, file_state
-from ..._datasets.layouts import LAYOUTS
-from ..._listing.corpus import LISTED_FILES, listed_items
-from ..._listing.hub_datasets import located
-from ..._listing.samples.listing import list_made, stray_files
+from ..._inputs.datasets.formats.published_layouts import root_of
+from ..._inputs.datasets.items.item import DOWNLOADED, HASHES, IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, file_state
+from ..._inputs.datasets.layouts import LAYOUTS
+from ..._inputs.listing.corpus import LISTED_FILES, listed_items
+from ..._inputs.listing.hub_datasets import located
+from ..._inputs.listing.samples.listing import list_made, stray_files
 from ..._models.prompts.negatives import prompts_of_grammar
 from ...errors import VidmemError, fetch_command
 from ..estimate.workload import count_usable
-from .needs import Need, correction, in_words
 
 LOOKED_FOR = 200  # listed files of a source that are looked for
 FOUND_FILES = 10_000  # files in its folder that are looked up in its list, if none of the listed files was found

@@ -10,6 +10,7 @@ from typing import Any, NamedTuple
 import psutil
 
 from ..._base.machine.gpu_driver import visible_gpus
+from ..._base.needs import Need, in_words
 from ..._config.audit import Audit
 from ..._config.schema import Config
 from ..._config.sharding import sharding_of
@@ -18,7 +19,6 @@ from ..sizing.costs import CostModel, Wildcards
 from ..sizing.requests import Request, Requests
 from ..sizing.sharding import shards_by_size
 from ..sizing.table import cost_table, costs_of
-from .needs import Need, in_words
 from .partitions import Nodes, cluster_nodes
 
 SECTION = "Jobs"

@@ -17,16 +17,16 @@ from packaging.version import InvalidVersion, Version
 from ..._audit.extract.descriptors import preset_named
 from ..._base.code_digest import imported_packages
 from ..._base.machine.installed import FOR_MODELS, add_package, full_install, install_command, install_for_cuda_12
+from ..._base.needs import Need, in_words
+from ..._base.quantities import size_of
+from ..._base.spans import Span, total
 from ..._config.model_locations import model_places, named_models
 from ..._config.schema import Config
 from ..._models.saved_files import find_model, sentencepiece_files
 from ...errors import VidmemError
 from ..estimate.downloads import presets_of
-from ..estimate.quantities import size_of
 from ..estimate.sizes import size_audit
-from ..estimate.spans import Span, total
 from ..estimate.storage import audit_storage
-from .needs import Need, in_words
 
 DISTRIBUTIONS = {"PIL": "pillow", "ale_py": "ale-py", "cv2": "opencv-python-headless", "faiss": "faiss-cpu",
                  "google": "protobuf", "huggingface_hub": "huggingface-hub", "skimage": "scikit-image",

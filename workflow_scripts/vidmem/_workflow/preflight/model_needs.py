@@ -17,11 +17,23 @@ from ..._base.machine.cuda import hide_unusable
 from ..._base.machine.gpu_driver import gpu_memory, visible_gpus
 from ..._base.machine.number_formats import check_precision
 from ..._base.machine.system import as_typed
+from ..._base.needs import Need, file_size, in_words
+from ..._base.quantities import size_of
+from ..._base.spans import Span
 from ..._config.model_locations import check_place, hub_repository, model_places, named_file, named_models
 from ..._config.schema import Config
 from ..._config.sharding import FITTED
 from ..._models.families.official_grid import check_steps
 from ..._models.families.records import FAMILIES, official_family
+from ..._models.fitting.machines import machine_of
+from ..._models.fitting.model_sizes import (
+    check_adapters,
+    check_invertible,
+    check_network,
+    check_other_scheduler,
+    check_saved_frames,
+    check_saved_size,
+)
 from ..._models.kept_conversions import kept_record
 from ..._models.modular_limits import check_form
 from ..._models.saved_files import (
@@ -42,19 +54,7 @@ from ..._models.signatures import call_of, check_arguments, is_unconditional, ow
 from ..._models.trainer_outputs import NEEDS_BASE, is_part, loose_notice
 from ...errors import VidmemError, fetch_command
 from ..estimate.fitted_models import fit_model
-from ..estimate.quantities import size_of
-from ..estimate.spans import Span
-from ..loading.machines import machine_of
 from ..sizing.published_sizes import PUBLISHED, Known
-from .model_sizes import (
-    check_adapters,
-    check_invertible,
-    check_network,
-    check_other_scheduler,
-    check_saved_frames,
-    check_saved_size,
-)
-from .needs import Need, file_size, in_words
 from .pipeline_packages import pipeline_package_needs
 
 GATED = ("stabilityai/stable-diffusion-3.5-medium",)

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import asdict
 from pathlib import Path
 
+from ..._base.needs import SECTIONS, STATES, Need
 from ..._config.model_locations import named_models
 from ..._config.schema import Config
 from ..._invmm.planning.needs import inversion_needs
@@ -15,7 +16,6 @@ from .amount_needs import amount_needs
 from .data_needs import corpus_needs, list_needs, made_needs
 from .machine_needs import disk_need, package_needs
 from .model_needs import memory_needs, model_needs, setting_needs
-from .needs import SECTIONS, STATES, Need
 from .weight_needs import weight_needs
 
 

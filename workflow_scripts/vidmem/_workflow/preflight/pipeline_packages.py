@@ -8,10 +8,10 @@ from pathlib import Path
 
 from ..._base.json_objects import read_object
 from ..._base.machine.installed import add_package, install_command
+from ..._base.needs import Need, in_words
 from ..._models.families.deprecated import DEPRECATED, removed_pipeline
 from ..._models.saved_index import index_file, listed_components
 from ..._models.signatures import call_of, is_guarded
-from .needs import Need, in_words
 
 GUARDRAIL = "cosmos_guardrail"
 FETCH_GUARDRAIL = f'python -c "import {GUARDRAIL}; {GUARDRAIL}.CosmosSafetyChecker()"'

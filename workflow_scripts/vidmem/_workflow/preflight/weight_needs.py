@@ -7,6 +7,9 @@ from dataclasses import replace
 from pathlib import Path
 
 from ..._base.machine.system import as_typed
+from ..._base.needs import Need
+from ..._base.quantities import size_of
+from ..._base.spans import Span
 from ..._config.audit import Audit
 from ..._config.descriptors import INTERCHANGEABLE
 from ..._config.schema import Config
@@ -17,9 +20,6 @@ from ..._weights.of_run import file_of
 from ..._weights.pinned import PUBLISHED, Network, weights_hash
 from ...errors import VidmemError
 from ..estimate.downloads import download_of
-from ..estimate.quantities import size_of
-from ..estimate.spans import Span
-from .needs import Need
 
 
 def weight_needs(config: Config, results: Path, command: str) -> list[Need]:

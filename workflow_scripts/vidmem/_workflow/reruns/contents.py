@@ -19,9 +19,9 @@ from ..._base.json_objects import read_object
 from ..._config.audit import Audit
 from ..._config.descriptors import weights_name
 from ..._config.sharding import MINIATURE
+from ..._run.followed_files import followed_files
 from ..._weights.choice import network_of
 from ..._weights.pinned import weights_hash
-from ..followed_files import followed_files
 from ..run.context import Run
 from ..run.outcome import undrawn_figures
 from ..run.rule_groups import READING, SAMPLE_READING

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from ..._base.identity import hash_text
 from ..._base.json_objects import read_object
-from ..._listing.corpus import LISTED_FILES
+from ..._inputs.listing.corpus import LISTED_FILES
 from ...errors import VidmemError
 from .. import reread
 from ..run.context import Run

@@ -6,12 +6,12 @@ import time
 from collections.abc import Iterable
 from pathlib import Path
 
+from ..._inputs.setup.descriptor import keep_descriptor
+from ..._inputs.setup.run_defaults import keep_defaults
+from ..._run.record import keep_loading
 from ..run.configuration import tell
 from ..run.context import Run
-from ..setup.descriptor import keep_descriptor
-from ..setup.run_defaults import keep_defaults
 from ..sizing.sharding import keep_sharding
-from ..sizing.stored import keep_loading
 from ..snakemake_internals.directives import refusing
 from ..snakemake_internals.patches.finished_jobs import record_finished_jobs
 from ..snakemake_internals.plan import Job

@@ -23,17 +23,17 @@ from ..._config.schema import Config, load_schema
 from ..._config.sharding import FITTED, MINIATURE, models_to_fit
 from ..._config.strict_yaml import read_strictly
 from ..._config.typed_settings import type_settings
-from ..._datasets.items.guesses import share_guesses
-from ..._listing.listing_files import KEPT_LISTS
+from ..._inputs.datasets.items.guesses import share_guesses
+from ..._inputs.listing.listing_files import KEPT_LISTS
+from ..._inputs.setup import sides
+from ..._inputs.setup.descriptor import restate_descriptor, settle_networks
+from ..._inputs.setup.run_defaults import add_defaults, model_notices
+from ..._inputs.setup.user_edits import edits_of
 from ..._models.families.records import family_pipelines, official_call
 from ..._models.trainer_outputs import loose_notices, place_trainings
 from ..._run.door import LOCKED, NAME_OPTION, RESULTS, RunFolder, left_out_runs
 from ..._upgrade.caches import remove_old_frames
 from ...errors import VidmemError
-from ..setup import sides
-from ..setup.descriptor import restate_descriptor, settle_networks
-from ..setup.run_defaults import add_defaults, model_notices
-from ..setup.user_edits import edits_of
 from ..sizing.gpus import NO_GPUS, spread
 from ..sizing.requests import GPU_KEYS
 from ..sizing.sharding import shard_audit

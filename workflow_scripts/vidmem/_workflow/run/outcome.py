@@ -7,10 +7,10 @@ import sys
 from contextlib import suppress
 from pathlib import Path
 
-from ..._audit.report.empty_audit import nothing_compared
-from ..._audit.report.exhibits.undrawn import is_drawn
 from ..._config.audit import Audit
 from ..._records.outputs.tools import GATE_FILES
+from ..._report.empty_audit import nothing_compared
+from ..._report.exhibits.undrawn import is_drawn
 from ..snakemake_internals.directives import refusal
 from .context import Run
 

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from ..._audit.report.exhibits.catalogue import FIGURES, PAPER, TABLES, experiments_of, why_empty
 from ..._config.audit import Audit, is_prompted
 from ..._config.first_look import is_of_folders
 from ..._config.schema import Config
+from ..._report.exhibits.catalogue import FIGURES, PAPER, TABLES, experiments_of, why_empty
 from .context import Run
 from .user_files import existing
 

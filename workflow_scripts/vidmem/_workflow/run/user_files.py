@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 from ..._base.code_digest import PLANNED, digest_files
 from ..._config.sharding import MINIATURE
-from ..._listing.corpus import LISTED_FILES
+from ..._inputs.listing.corpus import LISTED_FILES
 from ..._models.prompts.sample_prompts import n_changed
 from ...errors import VidmemError
 from .configuration import tell
@@ -20,7 +20,7 @@ from .context import Run
 
 if TYPE_CHECKING:
     from ..._base.job_recipes import LaterText
-    from ..._listing.kept_listing import KeptListing
+    from ..._inputs.listing.kept_listing import KeptListing
 
 _LISTING_LOCK = threading.Lock()
 
@@ -45,7 +45,7 @@ def digest_prompt_files(paths: Sequence[str], columns: Mapping[str, str] | None 
 
 def listing_of(run: Run, corpus: str) -> KeptListing:
     """The items of a corpus, by shard."""
-    from ..._listing.kept_listing import KeptListing
+    from ..._inputs.listing.kept_listing import KeptListing
 
     sources = run.config["corpora"][corpus]["sources"]
     return KeptListing(f"{run.audit.root}/lists/{corpus}", sources, run.audit.shard_count(corpus))

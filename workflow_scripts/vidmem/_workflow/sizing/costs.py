@@ -15,10 +15,10 @@ from ..._config.audit import Audit
 from ..._config.descriptors import INTERCHANGEABLE, SSCD, weights_name, with_network
 from ..._config.dimension import TYPICAL_DIMENSION
 from ..._config.first_pass import stored_estimator, stored_preset
+from ..._models.fitting.choice import configured_loading
+from ..._models.fitting.denoiser_time import counted_pass_s
+from ..._models.fitting.machines import UNSEEN_GPU, Machine
 from ..._models.saved_files import with_commits
-from ..loading.choice import configured_loading
-from ..loading.denoiser_time import counted_pass_s
-from ..loading.machines import UNSEEN_GPU, Machine
 from .gpus import gpu_uses
 from .quantities import Quantities, SetSize
 from .table import cost_table, costs_of

@@ -21,9 +21,9 @@ from typing import Any, NamedTuple
 from ..._config.audit import Audit
 from ..._config.descriptors import AUTO_ON_GPU
 from ..._models.saved_files import find_model, hub_cache, least_memory, parameter_counts
+from ..._run.record import read_record, record_file
 from ...errors import VidmemError
 from .published_sizes import PUBLISHED
-from .stored import read_record, record_file
 
 MOST_SELECTED = 2048
 """Most neighbours and lists that FAISS selects for a query on a GPU (GPU_MAX_SELECTION_K)."""

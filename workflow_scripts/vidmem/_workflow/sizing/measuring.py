@@ -12,12 +12,11 @@ from statistics import fmean
 from ..._base.machine.faults import suppress_file_faults
 from ..._config.schema import Config
 from ..._config.sharding import CorpusSize
-from ..._datasets.items.guesses import spread
-from ..._datasets.items.item import Item
-from ..._listing.folders.tree import is_packed
-from ..._listing.samples.listing import list_made
-from ...errors import VidmemError
-from .counting import (
+from ..._inputs.datasets.items.guesses import spread
+from ..._inputs.datasets.items.item import Item
+from ..._inputs.listing.folders.tree import is_packed
+from ..._inputs.listing.samples.listing import list_made
+from ..._inputs.setup.counting import (
     SAMPLED_FILES,
     SMALL_BYTES,
     Count,
@@ -28,6 +27,7 @@ from .counting import (
     count_rows,
     sampled_bytes,
 )
+from ...errors import VidmemError
 
 ASSUMED_VIDEO_S = 10.0
 ASSUMED_FRAME_RATE = 30
@@ -96,7 +96,7 @@ def _size_of(config: Config, name: str, count: Count, origin: str, is_thorough: 
     headers = []
     files = [item.place.file for item in count.examples]
     if is_thorough or (not stated and not listed and sampled_bytes(files, count.videos) > SMALL_BYTES):
-        from ..._datasets.video_lengths import first_headers  # it loads the decoders
+        from ..._inputs.datasets.video_lengths import first_headers  # it loads the decoders
 
         headers = first_headers(spread(count.examples, SAMPLED_FILES))
     measured = [seconds for seconds, _ in headers]

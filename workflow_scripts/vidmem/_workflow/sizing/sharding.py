@@ -24,11 +24,11 @@ from ..._config.completion import MOST_SAMPLE_SHARDS
 from ..._config.first_pass import has_first_pass
 from ..._config.schema import Config
 from ..._config.sharding import SHARDING, CorpusSize, Sharding
+from ..._run.record import MAX_SHARDS, read_record, shards_of_files, update_record
 from .costs import LONGEST_CPU_JOB_S, CostModel
 from .gpus import NO_GPUS, Gpus
 from .model_shards import shards_for_models
 from .quantities import pooled_descriptors, size_of_files
-from .stored import MAX_SHARDS, read_record, shards_of_files, update_record
 from .table import cost_table
 
 SHARD_VIDEOS = 12_500

@@ -1,9 +1,0 @@
-"""Save the best matches of a model as playable clips, and an index of them."""
-
-from vidmem._audit.report.exhibits.clips import make
-from vidmem._audit.report.exhibits.run import Run
-from vidmem._base.logs import start_logging
-
-if "snakemake" in globals():
-    start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
-    make(Run(f"results/{snakemake.config['run']}", snakemake.input, snakemake.output, snakemake.params.settings))
