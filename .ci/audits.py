@@ -73,7 +73,7 @@ def check_default() -> None:
 def check_folders() -> None:
     """The audit of two folders loses no file, and matches each sample with its film."""
     (model,) = checked_verdict("generated", {"corpus-training": 3, "generated-generated": 3}).values()
-    found = {(one["generated_file"], one["training_file"]) for one in model["content"]["worst"] if one["memorised"]}
+    found = {(one["generated_file"], one["training_file"]) for one in model["content"]["worst"] if one["flagged"]}
     expect("the copies", found, {(name, name) for name in FILMS})
     seconds = model["coverage"]["training"]
     expect("all seconds of the films", (model["coverage"]["mode"], seconds["compared_s"]), ("whole", seconds["present_s"]))

@@ -13,7 +13,7 @@ import yaml
 
 from vidmem._base.reasons import Code
 from vidmem._records.answer import Definition
-from vidmem._records.match import CSV_COLUMNS, FORMER_FLAGGED, JSON_KEYS, Match, StoredMatch
+from vidmem._records.match import CSV_COLUMNS, JSON_KEYS, Match, StoredMatch
 from vidmem._records.verdict import ModelFiles, Verdict
 
 from .pages import meanings_in, notice, page, table
@@ -58,7 +58,7 @@ def _match_keys() -> list[Key]:
                 stored = _without_none(stored)
             is_required = not declared.metadata["is_optional"]
             keys.append(Key(key, stored, meanings[declared.name], is_required))
-    return [*keys, Key(FORMER_FLAGGED, bool, "The same as `flagged`. **It does not mean `memorized`.**", True)]
+    return keys
 
 
 def _without_none(declared: Any) -> Any:

@@ -6,7 +6,7 @@ additionalProperties: false
 required: [format, run, summary, answer, not_done, provenance, models]
 properties:
   format:
-    enum: [2]
+    enum: [3]
     description: Number of this layout.
   run: {type: string, description: Name of the run.}
   outcome: {$ref: '#/$defs/Outcome', description: The answers in the words of the terminal. Scripts should read this.}
@@ -352,7 +352,7 @@ $defs:
     type: object
     additionalProperties: false
     required: [score, flagged, view, generated, training, memorized, prompt, generated_frame, training_frame, caption, copies,
-      preset, search, memorised]
+      preset, search]
     properties:
       generated_file: {type: string, description: 'File of the sample, as its folder or list names it. Without a file, the table
           has the clip id.'}
@@ -424,7 +424,6 @@ $defs:
       place: {type: string, description: 'For regions: `generated_box` in words.'}
       part: {type: string, description: 'For regions: `training_box` in words.'}
       inliers: {type: integer, description: 'For regions: the matched keypoints that agree on one translation, rotation and scale.'}
-      memorised: {type: boolean, description: The same as `flagged`. It does not mean `memorized`.}
   MemorizedRate:
     type: object
     additionalProperties: false

@@ -25,7 +25,7 @@ KIND = {
     "share": 0.375, "low": 0.28, "high": 0.47, "n_scored": 96, "worst": [], "tries": 1, "text": "36 of 96 samples match.",
     "held_out": {"n": 18, "n_scored": 18, "share": 0.0, "low": 0.0, "high": 0.1},
 }  # fmt: skip
-BEST = {"generated": "g1", "training": "t1", "score": 0.774, "memorised": True}
+BEST = {"generated": "g1", "training": "t1", "score": 0.774, "flagged": True}
 MODEL = {
     "replayed": {"content": ["a"] * 36, "motion": ["a", "b", "c"]},
     "label": "Model <b>M</b>", "corpus": "x", "notes": [HOSTILE], "prompted": True, "n_prompts": 96, "n_ok": 96, "n_failed": 0,

@@ -22,6 +22,7 @@ from vidmem._report.outcome import n_copies, outcome_of
 from vidmem._report.summary import summary_lines, summary_of_audit
 from vidmem._tools.gate.limits import why_incomplete
 from vidmem._tools.gate.record import gate_record, gate_table
+from vidmem._upgrade.verdicts import upgraded_verdict
 
 COPY = Match(
     model="mine", kind="content", sample="s-1", source="t-2", sample_file="a.mp4", source_file="b.mp4", score=0.912345678,
@@ -40,16 +41,11 @@ def test_the_table_keeps_its_released_columns_in_their_order():
 def test_a_verdict_spells_a_match_as_it_was_released():
     assert COPY.to_verdict() == {
         "generated": "s-1", "training": "t-2", "generated_file": "a.mp4", "training_file": "b.mp4", "score": 0.912346,
-        "flagged": True, "memorised": True, "memorized": True, "verified": True, "generated_s": 1.5, "training_s": None,
+        "flagged": True, "memorized": True, "verified": True, "generated_s": 1.5, "training_s": None,
         "duration_s": 2.0, "speed": -1.0, "versions": 3, "generated_frame": -1, "training_frame": -1, "prompt": "",
         "caption": "", "copies": 0, "preset": "", "search": "", "view": "",
     }  # fmt: skip
     assert {"versions", "verified", "generated_file"}.isdisjoint(Match(score=0.1, versions=1).to_verdict())
-
-
-def test_the_older_key_memorised_means_flagged():
-    match = Match.from_verdict({"generated": "s", "training": "t", "score": 0.6, "memorised": True})
-    assert (match.flagged, match.memorized) == (True, False)
 
 
 def test_a_row_of_the_table_gives_its_match_back():
@@ -80,7 +76,11 @@ def stored_verdicts(root):
     for path in sorted((root / "tests/museum").glob("*/*.tar.xz")):
         with tarfile.open(path) as archive:
             verdicts += [json.load(archive.extractfile(file)) for file in archive if file.name.endswith("/verdict.json")]
-    verdicts = [verdict for verdict in verdicts if all("rule" in model["content"] for model in verdict["models"].values())]
+    verdicts = [
+        upgraded_verdict(verdict)
+        for verdict in verdicts
+        if all("rule" in model["content"] for model in verdict["models"].values())
+    ]
     assert len(verdicts) > 5
     return verdicts
 

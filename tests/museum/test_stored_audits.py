@@ -22,10 +22,15 @@ def stored(exhibit, tmp_path):
     return verdict.parent
 
 
+def with_flagged(part):
+    """The one key that has another name today."""
+    return {"flagged" if key == "memorised" else key: value for key, value in part.items()}
+
+
 @pytest.mark.parametrize("exhibit", WITH_TABLE)
 def test_it_has_its_answer_and_every_cell_of_its_table(stored):
     result = vidmem.load_results(stored)
-    models = json.loads((stored / "verdict.json").read_text())["models"]
+    models = json.loads((stored / "verdict.json").read_text(), object_hook=with_flagged)["models"]
     assert result.verdict["models"] == models
     answers = {model[kind]["answer"] for model in models.values() for kind in ("content", "motion")}
     assert result.answer == next(word for answer, word in WORDS.items() if answer in answers)

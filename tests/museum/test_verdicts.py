@@ -13,7 +13,7 @@ from vidmem._cli.command import main
 from vidmem._records.verdict import METHOD
 from vidmem._report.flat_metrics import flat_metrics
 from vidmem._tools.gate.comparison import compare_verdicts
-from vidmem._upgrade.verdicts import upgraded_verdict
+from vidmem._upgrade.verdicts import load_verdict, upgraded_verdict
 
 WHOLE = [f"{kind}/{release}" for kind in ("folders", "checkpoints", "first_pass") for release in releases_in(kind)]
 WINDOWS = [f"{kind}/{release}" for kind in ("audits", "literature") for release in releases_in(kind)]
@@ -49,6 +49,27 @@ def test_each_release_has_flat_metrics(exhibit):
     metrics = flat_metrics(released(exhibit))
     assert sum(name.endswith("/answer") for name in metrics) == len(released(exhibit)["models"])
     assert all(0 <= value <= 1 for name, value in metrics.items() if "_rate" in name)
+
+
+def values_of(part, key):
+    """The values of a key at any depth."""
+    inner = part.values() if isinstance(part, dict) else part if isinstance(part, list) else ()
+    own = [part[key]] if isinstance(part, dict) and key in part else []
+    return own + [value for one in inner for value in values_of(one, key)]
+
+
+@pytest.mark.parametrize("exhibit", WHOLE + WINDOWS)
+def test_the_key_memorised_of_each_release_is_read_as_flagged(exhibit, tmp_path):
+    (tmp_path / "verdict.json").write_bytes(stored_text(exhibit))
+    verdict = load_verdict(tmp_path / "verdict.json")
+    before = [pair["memorised"] for pairs in values_of(json.loads(stored_text(exhibit)), "worst") for pair in pairs]
+    assert [pair["flagged"] for pairs in values_of(verdict, "worst") for pair in pairs] == before != []
+    assert values_of(verdict, "memorised") == []
+
+
+def test_a_model_may_be_called_memorised():
+    verdict = {"models": {"memorised": {"content": {"worst": [{"memorised": True}]}}}}
+    assert upgraded_verdict(verdict) == {"models": {"memorised": {"content": {"worst": [{"flagged": True}]}}}}
 
 
 @pytest.mark.parametrize("exhibit", WHOLE)

@@ -83,7 +83,7 @@ def test_mirrored_duplicates_do_not_raise_the_threshold_and_a_no_states_its_boun
 def test_a_few_copies_lead_the_verdict_and_the_statement(audit):
     content, told = content_of(audit.copied), "training sources; 3 are verified copies"
     assert (content["answer"], told in content["text"], len(content["verified"]["training"])) == ("replays", True, 2)
-    assert [(one["verified"], one["memorised"]) for one in content["worst"][:3]] == [(True, True)] * 3
+    assert [(one["verified"], one["flagged"]) for one in content["worst"][:3]] == [(True, True)] * 3
     statement = (audit.folder / "results/own/statement.md").read_text()
     assert told in statement
     assert "unconditional" not in statement

@@ -17,5 +17,5 @@ from vidmem._report.closest_pairs import closest_pairs
     ],
 )
 def test_the_closest_training_items_take_turns_unless_their_pairs_are_flagged(items, shown):
-    worst = [{"training": item, "memorised": item.isupper(), "score": -place} for place, item in enumerate(items)]
+    worst = [{"training": item, "flagged": item.isupper(), "score": -place} for place, item in enumerate(items)]
     assert [-match.score for _, match in closest_pairs([{"content": {"worst": worst}}])] == shown

@@ -22,7 +22,7 @@ MODEL = {
     "content": {"share": 0.354, "low": 0.27, "high": 0.45, "answer": REPLAYS, "reason": "so", "n_scored": 96, "held_out": FLOOR,
                 "definition": {"metric": "gsscd", "threshold": 0.5}, "tries": 2,
                 "text": "35 % of the samples are copies.", "rests_on": RATE,
-                "worst": [{"generated": "p-1", "training": "t-2", "score": 0.9648, "memorised": True}]},
+                "worst": [{"generated": "p-1", "training": "t-2", "score": 0.9648, "flagged": True}]},
     "motion": {"share": 0.031, "low": 0.011, "high": 0.088, "answer": NO_EVIDENCE, "reason": "so", "n_scored": 87,
                "held_out": FLOOR | {"share": 0.1}, "definition": {"metric": "wofs_k", "threshold": 0.5}, "tries": 2,
                "text": "Few match.", "bound": 0.061, "recall": {"found": 4, "n": 4}, "worst": []},
@@ -135,7 +135,7 @@ def test_regions_have_an_answer_of_their_own():
 
 def test_no_line_is_wider_than_a_terminal_whatever_the_names_are():
     name = "clips/of a very long/path " * 9
-    best = {"generated": "p" * 90, "generated_file": name, "training": "t" * 90, "score": 0.7, "memorised": True}
+    best = {"generated": "p" * 90, "generated_file": name, "training": "t" * 90, "score": 0.7, "flagged": True}
     unsure = {"worst": [best], "answer": INCONCLUSIVE, "text": "There are too few. " * 9}
     model = changed(label=f"a\u2028{name}", content=unsure)
     lines = summary_lines([model, changed(corpus="d" * 90)], 0.95)

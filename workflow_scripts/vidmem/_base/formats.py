@@ -7,7 +7,7 @@ from typing import Final
 
 from ..errors import VidmemError
 
-VERDICT_FORMAT: Final = 2
+VERDICT_FORMAT: Final = 3
 FORMATS = {"run": 1, "verdict": VERDICT_FORMAT, "detectors": 3, "thresholds": 2, "matches": 2, "scores": 2}
 """Kind of stored file or folder -> the number of the format in which it is written."""
 NUMBERED_TABLES = {"matches/*/*.parquet": "matches", "scores/*.parquet": "scores"}

@@ -39,6 +39,7 @@ from .._run.door import RunFolder
 from .._run.outdated_verdict import OUTDATED
 from .._tools.follow.stopping import Stop
 from .._upgrade.caches import remove_old_frames
+from .._upgrade.verdicts import load_verdict
 from .._workflow.found_gpus import TOLD_GPUS, gpu_line
 from .._workflow.snakemake_internals.patches.brief_output import BRIEF_SNAKEMAKE
 from .._workflow.snakemake_internals.patching import are_switched_off
@@ -243,7 +244,7 @@ def _is_inconclusive(models: Iterable[ModelVerdict]) -> bool:
 
 def _stored(root: Path, command: str) -> Verdict:
     """The verdict of a command. That of `content` has only `outcome` and `models`."""
-    return json.loads((root / ("content.json" if command == "content" else "verdict.json")).read_text(encoding="utf-8"))
+    return load_verdict(root / ("content.json" if command == "content" else "verdict.json"))
 
 
 def _results_of(call: Sequence[str]) -> Path:

@@ -184,14 +184,14 @@ class Match:
             value = getattr(self, name)
             if name not in _LEFT_OUT or value not in _LEFT_OUT[name]:
                 stored[key] = _rounded(value) if isinstance(value, float) else value
-        return StoredMatch(stored | {FORMER_FLAGGED: self.flagged})
+        return StoredMatch(stored)
 
     @classmethod
     def from_verdict(cls, stored: StoredMatch) -> Match:
         """The match that a verdict lists. It knows neither its model nor its kind."""
         values = {name: stored[key] for name, key in JSON_KEYS.items() if key in stored}
         values = {name: math.nan if value is None else value for name, value in values.items()}
-        return cls(**{"flagged": stored.get(FORMER_FLAGGED, False), **values})
+        return cls(**values)
 
 
 def _rounded(number: float) -> float | None:
@@ -215,8 +215,6 @@ JSON_KEYS = {declared.name: declared.metadata["json"] for declared in fields(Mat
 """Field -> its key in the matches of a verdict."""
 PAGE_DEFAULTS = {declared.name: declared.default for declared in fields(Match) if declared.metadata["on_page"]}
 """Field that the matches of the report page have -> the value with which they do not state it."""
-FORMER_FLAGGED = "memorised"
-"""A second key for `flagged` in the matches of a verdict. It does not mean `memorized`."""
 _LEFT_OUT = {declared.name: (declared.default,) for declared in fields(Match) if declared.metadata["is_optional"]} | {
     "versions": (0, 1)
 }

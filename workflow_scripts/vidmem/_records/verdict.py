@@ -20,7 +20,7 @@ METHOD = 9
 class Verdict(TypedDict):
     """The verdict of a vidmem audit."""
 
-    format: Literal[2]
+    format: Literal[3]
     """Number of this [layout](formats.md)."""
     run: str
     """Name of the run."""

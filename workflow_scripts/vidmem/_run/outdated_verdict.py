@@ -10,7 +10,6 @@ Special cases:
 from __future__ import annotations
 
 import csv
-import json
 from collections import defaultdict
 from collections.abc import Iterable
 from contextlib import suppress
@@ -22,6 +21,7 @@ from .._records.match import CSV_COLUMNS, Match
 from .._records.values import Kind
 from .._records.verdict import ModelVerdict
 from .._upgrade.exhibits import FORMER_FILES, FORMER_RATE_TABLES
+from .._upgrade.verdicts import load_verdict
 
 OUTDATED = "outdated-"
 """What is put before the name of such a file. It stays in its folder, because the page links to other files from there."""
@@ -78,7 +78,7 @@ def _aside(file: Path) -> Path:
 
 
 def _models_in(file: Path) -> dict[str, ModelVerdict]:
-    return json.loads(file.read_text(encoding="utf-8"))["models"]
+    return load_verdict(file)["models"]
 
 
 def _disagree(table: Path, models: dict[str, ModelVerdict]) -> bool:

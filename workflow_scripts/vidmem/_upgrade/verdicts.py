@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Mapping
+from pathlib import Path
 from typing import Any
 
+from .._base.formats import VERDICT_FORMAT
 from .._base.json_objects import section
 
 LAST_UNSTATED_METHOD = 8
@@ -20,16 +23,43 @@ def version_of(verdict: Mapping[str, Any]) -> tuple[int, ...]:
     return tuple(map(int, re.findall(r"\d+", str(section(verdict, "provenance").get("vidmem", "")))[:2]))
 
 
-def upgraded_verdict(verdict: dict[str, Any]) -> dict[str, Any]:
+def load_verdict(path: Path | str) -> Any:
+    """A run's own verdict.json or content.json, in today's layout. Check a file that a user names with read_verdict."""
+    return upgraded_verdict(json.loads(Path(path).read_text(encoding="utf-8")))
+
+
+def upgraded_verdict(verdict: Any) -> Any:
     """A verdict in today's layout. What is no verdict comes back as it is, for the caller to refuse."""
+    if not isinstance(verdict, dict):
+        return verdict
     if provenance := section(verdict, "provenance"):
         _, minor, *_ = (*version_of(verdict), 0, 0)
         verdict = verdict | {"provenance": {"method": min(minor, LAST_UNSTATED_METHOD)} | provenance}
+    verdict = _with_flagged(verdict)
+    if verdict.get("format") in range(1, VERDICT_FORMAT):
+        verdict["format"] = VERDICT_FORMAT
     models = section(verdict, "models")
     if "answer" in verdict or not models or not all(map(_is_of_first_release, models.values())):
         return verdict
     upgraded = {name: _with_unknown_parts(model) for name, model in models.items()}
     return verdict | {"summary": [SUMMARY], "answer": ANSWER, "models": upgraded}
+
+
+def _with_flagged(part: Any, key: str = "") -> Any:
+    """Formats 1 and 2 call a flagged pair `memorised`. Pairs stand in the lists `worst`, at several depths of a verdict."""
+    if isinstance(part, dict):
+        return {name: _with_flagged(inner, name) for name, inner in part.items()}
+    if isinstance(part, list):
+        return [*map(_renamed if key == "worst" else _with_flagged, part)]
+    return part
+
+
+def _renamed(pair: Any) -> Any:
+    if not isinstance(pair, dict) or "memorised" not in pair:
+        return pair
+    return {key: value for key, value in pair.items() if key != "memorised"} | {
+        "flagged": pair.get("flagged", pair["memorised"])
+    }
 
 
 def _is_of_first_release(model: Any) -> bool:

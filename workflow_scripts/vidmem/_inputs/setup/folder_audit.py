@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 import os
 import re
 import sys
@@ -22,6 +21,7 @@ from ..._config.completion import complete_config
 from ..._config.schema import Config, load_schema, resolve
 from ..._config.strict_yaml import read_strictly
 from ..._run.door import NAME_OPTION, RESULTS, RunFolder
+from ..._upgrade.verdicts import load_verdict
 from ...errors import VidmemError
 from ..datasets.items.item import VIDEO_SUFFIXES, Item, readable
 from ..listing.folders.named_files import matching_paths
@@ -440,7 +440,7 @@ def has_results(root: Path) -> bool:
     """Whether a run has something to lose. One that stopped before it read anything, or that compared nothing, has not."""
     with suppress(OSError, ValueError, KeyError):
         if answers := [path for name in ("verdict.json", "content.json") if (path := root / name).exists()]:
-            models = (model for path in answers for model in json.loads(path.read_bytes())["models"].values())
+            models = (model for path in answers for model in load_verdict(path)["models"].values())
             return any(model["content"]["share"] is not None for model in models) or (root / "models").exists()
     return any(root.glob("**/data/*/*"))
 

@@ -16,6 +16,7 @@ from ..._config.completion import as_stated
 from ..._config.descriptor_words import network_name
 from ..._metrics.registry import KINDS
 from ..._records.verdict import Verdict
+from ..._upgrade.verdicts import load_verdict
 from ..corpus_counts import counts_of
 from ..exhibits.catalogue import PAGE_FIGURES, PAGE_TABLES
 from ..exhibits.contact_sheet import contact_sheet
@@ -137,7 +138,7 @@ def write_report(run: Run, page: str, folder: str, threads: int) -> None:
     matches = [match_with_name(match, names) for match in matches]
     rows = page_rows.rows_of_samples({name: run.clips(f"generated-{name}") for name in run.models}, matches, names, private)
     training = run.table("clips", clip_ids=set(shown), na_values={f"{kind}_score": "" for kind in KINDS})
-    verdict = verdict_with_names(json.loads(Path(run.file("verdict.json")).read_text(encoding="utf-8")), names)
+    verdict = verdict_with_names(load_verdict(run.file("verdict.json")), names)
     verdict = verdict_to_send(verdict, shown.values())
     pictures = {what: path for what, name in PAGE_FIGURES.items() for path in run.files(f"figures/{name}.png")}
     add_wofs(run, rows, shown)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from functools import partial
 from pathlib import Path
 
@@ -19,6 +18,7 @@ from ..._report.pages.audit_page import write_report
 from ..._report.statement import save_verdict
 from ..._run.followed_files import WORKING_FOLDER, note_followed
 from ..._run.outdated_verdict import put_aside_former_files, remove_outdated
+from ..._upgrade.verdicts import load_verdict
 from .stopping import Stop
 
 
@@ -61,7 +61,7 @@ class Outputs:
                 self._publish(draft)
         finally:
             draft.unlink(missing_ok=True)
-        return json.loads((self.root / "verdict.json").read_bytes())
+        return load_verdict(self.root / "verdict.json")
 
     def _files(self) -> list[Path]:
         return sorted(path for path in self.working.rglob("*.*") if not path.parent.name.startswith("controls-"))

@@ -16,6 +16,7 @@ from ..._config.first_look import VERBOSE
 from ..._records.verdict import Verdict
 from ..._report.empty_audit import nothing_compared
 from ..._run.outdated_verdict import OUTDATED, put_aside_if_outdated
+from ..._upgrade.verdicts import load_verdict
 from ..run.context import Run
 from ..run.outcome import PAGES, failed_figures
 from ..run.targets import default_paper_files
@@ -171,7 +172,7 @@ def outdated_message(run: Run) -> str:
 
 
 def _stored_verdict(audit: Audit) -> Verdict:
-    return json.loads(Path(audit.root, "verdict.json").read_text(encoding="utf-8"))
+    return load_verdict(Path(audit.root, "verdict.json"))
 
 
 def _verbose_lines(verdict: Verdict) -> list[str]:
@@ -197,7 +198,7 @@ def _repeated_answer(run: Run) -> str:
     """The answer of the finished audit, if it is of this configuration. A run without jobs has checked no result."""
     path = Path(run.audit.root, "verdict.json")
     try:
-        made_with = json.loads(path.read_text(encoding="utf-8"))["provenance"]["config_sha256"]
+        made_with = load_verdict(path)["provenance"]["config_sha256"]
     except OSError, ValueError, KeyError, TypeError:
         made_with = None
     if made_with == hash_text(json.dumps(audited_keys(run.config), sort_keys=True)):

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import sys
 from contextlib import suppress
 from pathlib import Path
@@ -11,6 +10,7 @@ from ..._config.audit import Audit
 from ..._records.outputs.tools import GATE_FILES
 from ..._report.empty_audit import nothing_compared
 from ..._report.exhibits.undrawn import is_drawn
+from ..._upgrade.verdicts import load_verdict
 from ..snakemake_internals.directives import refusal
 from .context import Run
 
@@ -40,7 +40,7 @@ def remove_gate_result(run: Run) -> None:
 def why_verdict_is_empty(audit: Audit) -> str:
     """Why the stored verdict compared nothing; '' if it compared something, or if there is none."""
     verdict = Path(audit.root, "verdict.json")
-    return nothing_compared(json.loads(verdict.read_text(encoding="utf-8")), audit.prompted) if verdict.exists() else ""
+    return nothing_compared(load_verdict(verdict), audit.prompted) if verdict.exists() else ""
 
 
 def undrawn_figures(run: Run) -> list[str]:
