@@ -133,6 +133,17 @@ def test_only_the_command_imports_the_workflow(root):
     assert {one.partition("/")[0] for one, other in arrows if other.startswith("_workflow")} == {"_workflow", "_cli"}
 
 
+def test_only_the_command_makes_a_namespace_of_options(root):
+    """Other code that imitates a command line breaks unnoticed when an option is added. It passes typed arguments."""
+    makers = {
+        path.parent.name
+        for path in (root / "workflow_scripts").rglob("*.py")
+        for node in nodes_of(path)
+        if isinstance(node, ast.Call) and getattr(node.func, "attr", getattr(node.func, "id", "")) == "Namespace"
+    }
+    assert makers <= {"_cli"}
+
+
 def test_the_library_imports_itself_by_relative_names(root):
     """Else an installed copy would answer for a module of the checkout, and the tests above would not see the arrow."""
     for path in modules_of(root / "workflow_scripts/vidmem").values():

@@ -1,12 +1,10 @@
 """Variants of a pipeline get the settings of their makers, from what their JSON files state."""
 
 import json
-from argparse import Namespace
 
 import pytest
 
-from vidmem._inputs.setup.folder_options import OF_MODEL
-from vidmem._inputs.setup.saved_model import model_entry, usual_keys
+from vidmem._inputs.setup.saved_model import GivenModel, model_entry, usual_keys
 
 WAN_5B = {"size": [704, 1280], "frames": 121, "fps": 24, "steps": 50, "guidance": 5}
 COG = {"sample_height": 60, "sample_width": 90, "sample_frames": 49}
@@ -35,7 +33,7 @@ def test_the_command_and_a_configuration_take_the_settings_of_a_variant(tmp_path
     (tmp_path / "model_index.json").write_text(json.dumps({"_class_name": pipeline, **index}))
     (tmp_path / "transformer").mkdir()
     (tmp_path / "transformer/config.json").write_text(json.dumps(network))
-    entry = model_entry(Namespace(model=str(tmp_path), **dict.fromkeys(OF_MODEL)), tmp_path)
+    entry = model_entry(GivenModel(str(tmp_path)), tmp_path)
     assert {key: entry[key] for key in expected} == expected
     stated = {"pipeline": pipeline, "path": str(tmp_path), "size": [64, 64], "frames": 1}
     for key, value in expected.items():

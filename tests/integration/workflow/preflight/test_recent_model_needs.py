@@ -2,7 +2,6 @@
 
 import json
 import shutil
-from argparse import Namespace
 
 import pytest
 
@@ -10,12 +9,10 @@ from modular_folders import change_index, elsewhere
 from vidmem._base.spans import Span
 from vidmem._config.checks import diffusers_classes
 from vidmem._inputs.setup import saved_model
-from vidmem._inputs.setup.folder_options import OF_MODEL
 from vidmem._models.modular.defaults import declared_defaults
 from vidmem._workflow.estimate.workload import frames_made, generation_calls
 from vidmem._workflow.preflight import pipeline_packages
 
-UNSTATED = dict.fromkeys(OF_MODEL)
 WAN = "WanModularPipeline"
 
 
@@ -45,7 +42,7 @@ def missing(audit, folder, pipeline, **keys):
 ])  # fmt: skip
 def test_the_defaults_of_a_model_pass_the_preflight(audit, saved, tmp_path, monkeypatch, installed, pipeline, expected):
     monkeypatch.setattr(saved_model, "modular_defaults", declared_defaults)  # the same without a process of its own
-    entry = saved_model.model_entry(Namespace(model=str(saved(pipeline)), **UNSTATED), tmp_path)
+    entry = saved_model.model_entry(saved_model.GivenModel(str(saved(pipeline))), tmp_path)
     assert {key: entry.get(key) for key in ("pipeline", *expected)} == {"pipeline": pipeline, **expected}
     keys = {key: entry[key] for key in ("size", "guidance", "steps", "first_frame") if key in entry}
     keys |= {"frames": entry["frames"]} if entry["frames"] > 1 else {}
@@ -56,7 +53,7 @@ def test_the_defaults_of_a_model_pass_the_preflight(audit, saved, tmp_path, monk
 
 def test_a_distilled_flux_2_klein_gets_four_steps_without_guidance(tmp_path):
     (tmp_path / "model_index.json").write_text(json.dumps({"_class_name": "Flux2KleinPipeline", "is_distilled": True}))
-    entry = saved_model.model_entry(Namespace(model=str(tmp_path), **UNSTATED | {"size": [64, 64]}), tmp_path)
+    entry = saved_model.model_entry(saved_model.GivenModel(str(tmp_path), {"size": [64, 64]}), tmp_path)
     assert (entry["steps"], entry["guidance"]) == (4, 1)
 
 

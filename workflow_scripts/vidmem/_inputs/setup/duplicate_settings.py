@@ -26,6 +26,7 @@ from .folder_audit import (
     name_of,
     reading_keys,
     seen_from,
+    stated_reading,
     training_sources,
     with_source_keys,
 )
@@ -99,9 +100,10 @@ def write_settings(given: argparse.Namespace, run: RunFolder) -> Path:
     is_of_others = stored and paths != {side: keys["path"] for side, keys in former.items()}
     if (file.parent / "audit.yaml").exists() or (is_of_others and has_results(file.parent)):
         raise VidmemError("a new name for other folders", "other results", str(file.parent), NAME_OPTION)
-    keys = argparse.Namespace(**vars(given), grid=None, held_out_levels=given.against_levels)
+    reading = {side: stated_reading(given, side) for side in ("training", "held-out")}
+    reading["held-out"]["levels"] = given.against_levels or given.levels
     settings = settings_of_sides(
-        file.parent.name, {side: reading_keys(one, keys, former.get(side, {}), side) for side, one in sets.items()}
+        file.parent.name, {side: reading_keys(one, reading[side], former.get(side, {})) for side, one in sets.items()}
     )
     for source in settings["corpora"]["training"]["sources"]:
         source["path"] = paths[source["name"]]

@@ -124,10 +124,12 @@ def configuration_of(given: argparse.Namespace, others: Sequence[str], file: Pat
     former = {source["name"]: source for source in stored.get("corpora", {}).get("training", {}).get("sources", ())}
     held_out = given.held_out or _stored_set(former.get("held-out"), file)
     folders = {name: folder for name, folder in (("training", given.training), ("held-out", held_out)) if folder}
-    sources = {name: reading_keys(folder, given, former.get(name, {}), name) for name, folder in folders.items()}
+    sources = {
+        name: reading_keys(folder, stated_reading(given, name), former.get(name, {})) for name, folder in folders.items()
+    }
     known = stored.get("models", {})
     models = {
-        label: reading_keys(folder, given, known.get(name_of(label), {}), "generated")
+        label: reading_keys(folder, stated_reading(given, "generated"), known.get(name_of(label), {}))
         for label, folder in zip(labels, generated)
     }
     settings = with_source_keys(file.parent.name, sources, models)
@@ -177,10 +179,11 @@ def _stored_set(source: _Keys | None, file: Path) -> GivenSet | None:
 def _loaded_model(given: argparse.Namespace, label: str, file: Path, former: _Keys) -> _Keys:
     """The keys of the model after --model, with defaults for the options that are left out."""
     from ..._base.machine.installed import require
-    from .saved_model import model_entry
+    from .saved_model import GivenModel, model_entry, stated_keys
 
     require("--model")
-    return {"label": _shown(label)} | model_entry(given, file.parent, former.get("size"))
+    model = GivenModel(given.model, stated_keys(given), given.adapter or (), given.prompts, given.samples)
+    return {"label": _shown(label)} | model_entry(model, file.parent, former.get("size"))
 
 
 def _check_kept_threshold(given: argparse.Namespace, stored: _Keys, file: Path) -> None:
@@ -340,12 +343,18 @@ def _kept_keys(folders: Sequence[_Keys], given: argparse.Namespace) -> list[str]
     return sorted({key for key, value in stated if key not in ("levels", "axes") or value not in of_sides})
 
 
-def reading_keys(folder: GivenSet, given: argparse.Namespace, former: _Keys, side: str) -> _Keys:
-    """The path of a folder, and the keys of READING: from the command line, else as they were."""
-    stated = {key: former.get(key) if getattr(given, key, None) is None else getattr(given, key) for key in READING}
+def stated_reading(given: argparse.Namespace, side: str) -> _Keys:
+    """The keys of READING that a command states for one side; None for the others. An option for that side alone wins."""
+    stated = {key: getattr(given, key, None) for key in READING}
     stated["levels"] = getattr(given, SIDE_OPTIONS[side], None) or stated["levels"]
     stated["axes"] = getattr(given, SIDE_AXES[side], None) or stated["axes"]
-    return {"path": str(folder.path)} | folder.selection | {key: value for key, value in stated.items() if value is not None}
+    return stated
+
+
+def reading_keys(folder: GivenSet, stated: _Keys, former: _Keys) -> _Keys:
+    """The path of a folder, and the keys of READING: as in stated_reading, else as they were."""
+    keys = {key: former.get(key) if value is None else value for key, value in stated.items()}
+    return {"path": str(folder.path)} | folder.selection | {key: value for key, value in keys.items() if value is not None}
 
 
 def with_source_keys(run: str, sources: Mapping[str, _Keys], models: Mapping[str, _Keys]) -> _Keys:

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import argparse
 import subprocess
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
@@ -41,26 +42,45 @@ def stated_keys(given: argparse.Namespace) -> dict[str, Any]:
     return {key: value for key, value in keys.items() if value is not None}
 
 
-def model_entry(given: argparse.Namespace, results: Path, size: list[int] | None = None) -> dict[str, Any]:
-    """Keys of the model of --model and of OF_MODEL, with paths relative to `results`. No weights are downloaded.
+@dataclass(frozen=True)
+class GivenModel:
+    """A model that a user names, and what they state about it.
+
+    Attributes:
+        path: a folder, a repository of the hub, or FILE.py:FUNCTION.
+        keys: keys of its entry that replace its usual settings, such as size or scheduler.
+        adapters: files, folders or repositories.
+        prompts: a file of prompts; None takes the training captions.
+        samples: samples per prompt, or in all if it takes no prompt; None for the default.
+    """
+
+    path: str
+    keys: Mapping[str, Any] = field(default_factory=dict)
+    adapters: Sequence[str] = ()
+    prompts: Path | None = None
+    samples: int | None = None
+
+
+def model_entry(given: GivenModel, results: Path, size: list[int] | None = None) -> dict[str, Any]:
+    """Keys of a model in the configuration, with paths relative to `results`. No weights are downloaded.
 
     Args:
-        size: [height, width] for a model that states none, if --size does not.
+        size: [height, width] if neither the model nor the user states one.
 
     Raises:
         VidmemError: no saved pipeline, or one that does not state its size.
     """
     call: Collection[str]
-    if named := split_name(given.model):
+    if named := split_name(given.path):
         pipeline, call, found = describe_function(*named)
         found |= {"path": relative(named[0], results), "function": named[1]}
     else:
-        pipeline, call, found = _of_files(given.model)
-        found["path"] = placed(given.model, results)
-    found |= stated_keys(given)
+        pipeline, call, found = _of_files(given.path)
+        found["path"] = placed(given.path, results)
+    found |= given.keys
     found["size"] = found["size"] or size
     if not found["size"]:
-        raise VidmemError("a model that states the size of its samples", pipeline, given.model, "add --size HEIGHTxWIDTH")
+        raise VidmemError("a model that states the size of its samples", pipeline, given.path, "add --size HEIGHTxWIDTH")
     found |= _usual_requests(pipeline, call)
     if given.prompts and "prompts" not in found:
         raise VidmemError("a model that takes prompts", pipeline, "--prompts")
@@ -68,7 +88,7 @@ def model_entry(given: argparse.Namespace, results: Path, size: list[int] | None
         found["prompts"] = {"file": relative(given.prompts, results)}
     if given.samples:
         found["samples" if "prompts" in found else "unconditional"] = given.samples
-    found["adapters"] = [{"path": placed(path, results)} for path in given.adapter or ()] or None
+    found["adapters"] = [{"path": placed(path, results)} for path in given.adapters] or None
     entry = {"kind": "diffusers", "corpus": "training", "pipeline": pipeline, "path": found["path"]}
     return entry | {key: value for key, value in found.items() if value is not None}
 

@@ -14,7 +14,6 @@ Special cases:
 from __future__ import annotations
 
 import hashlib
-from argparse import Namespace
 from pathlib import Path
 from typing import Any
 
@@ -27,8 +26,7 @@ from ..._base.machine.devices import Device
 from ..._base.store import save_json
 from ..._config.model_locations import hub_repository, parts_of
 from ..._config.schema import Config
-from ..._inputs.setup.folder_options import OF_MODEL
-from ..._inputs.setup.saved_model import first_frame_of, model_entry, settings_of_model
+from ..._inputs.setup.saved_model import GivenModel, first_frame_of, model_entry, settings_of_model
 from ..._models.borrowing import check_pipeline
 from ..._models.built_sizes import count_parameters
 from ..._models.download import record_of_files
@@ -62,8 +60,8 @@ def saved_entry(model: Path | str, options: Options) -> tuple[Config, Path]:
     for path in (model, *options.adapters):
         if not Path(path).exists() and not hub_repository(str(path)):
             raise VidmemError("a file, a folder or a repository of the hub", "nothing there", str(path))
-    given = dict.fromkeys(OF_MODEL) | {"adapter": [*map(str, options.adapters)], "sampler": options.sampler}
-    entry = model_entry(Namespace(model=str(model), **given | options.model_keys()), Path.cwd())
+    stated = options.model_keys() | ({"scheduler": options.sampler} if options.sampler else {})
+    entry = model_entry(GivenModel(str(model), stated, [*map(str, options.adapters)]), Path.cwd())
     for keys in (entry, *entry.get("adapters", ())):
         keys["path"] = str(absolute_path(Path(keys["path"]))) if Path(keys["path"]).exists() else keys["path"]
     return {key: entry[key] for key in KEYS if key in entry} | options.model_keys(), settings_of_model(str(model))
