@@ -2,21 +2,37 @@
 
 from __future__ import annotations
 
-import re
 from dataclasses import dataclass
 from pathlib import Path
 
 from ..errors import VidmemError
 from .quantities import size_of
 from .spans import Span
+from .where import ConfigKey, file_named_by
 
 STATES = {"here": "here", "fetch": "to fetch", "missing": "MISSING", "unknown": "unknown"}
 SECTIONS = ("Weights", "Models", "Lists", "Training data", "Memory", "Jobs", "Disk", "Packages")
 """Sections of the page. A user can follow the remedies in this order: data is downloaded with the help of lists."""
 
 
-EXPECTED = " expected, "
-"""What stands between the expectation and the finding in the words of a row."""
+class Mismatch(str):
+    """The words of a row on something that is not as expected. They keep both parts for as_error.
+
+    >>> Mismatch("16 frames", "8")
+    '16 frames expected, 8'
+    """
+
+    __slots__ = ("expected", "got")
+    expected: str
+    got: str
+
+    def __new__(cls, expected: str, got: str) -> Mismatch:
+        words = super().__new__(cls, f"{expected} expected, {got}")
+        words.expected, words.got = expected, got
+        return words
+
+    def __reduce__(self) -> tuple:
+        return Mismatch, (self.expected, self.got)
 
 
 @dataclass(frozen=True)
@@ -29,6 +45,7 @@ class Need:
             'unknown': it cannot be told beforehand.
         found: what was found, in words; remedy: the command or the page that helps, '' if nothing has to be done.
             Users paste commands, so a remark on one has a line of its own, as a comment.
+        is_absent: whether nothing lies at the path of a list or of samples.
     """
 
     section: str
@@ -36,21 +53,23 @@ class Need:
     state: str
     found: str
     remedy: str = ""
+    is_absent: bool = False
 
 
 def as_error(need: Need, expected: str) -> VidmemError:
     """A need as the error that stops a run.
 
     Args:
-        expected: what was expected, where the row does not say it as in_words does.
+        expected: what was expected, unless the row has a Mismatch.
     """
-    told, apart, got = need.found.partition(EXPECTED)
-    return VidmemError(told if apart else expected, got if apart else told, need.name, need.remedy)
+    if isinstance(need.found, Mismatch):
+        return VidmemError(need.found.expected, need.found.got, need.name, need.remedy)
+    return VidmemError(expected, need.found, need.name, need.remedy)
 
 
-def in_words(error: VidmemError, placed: bool = True) -> str:
+def in_words(error: VidmemError, placed: bool = True) -> Mismatch:
     """An error as a short text for a row: what was expected, what was found and, if `placed`, where."""
-    return f"{error.expected}{EXPECTED}{error.got}" + f" at {error.where}" * placed
+    return Mismatch(error.expected, f"{error.got}" + f" at {error.where}" * placed)
 
 
 def correction(error: VidmemError, path: str, otherwise: str) -> str:
@@ -64,12 +83,11 @@ def correction(error: VidmemError, path: str, otherwise: str) -> str:
     Returns:
         The hint of the error, else the advice to correct the file, else `otherwise`.
     """
-    if error.where.startswith("config key"):
+    if isinstance(error.where, ConfigKey):
         return error.hint or f"correct {error.where}"
     if not Path(path).exists():
         return otherwise
-    file = re.split(r", (?:after )?(?:line|row) | \(source ", error.where)[0]
-    return error.hint or (f"correct {error.where}" if Path(file).is_file() else otherwise)
+    return error.hint or (f"correct {error.where}" if Path(file_named_by(error.where)).is_file() else otherwise)
 
 
 def file_size(path: str) -> str:

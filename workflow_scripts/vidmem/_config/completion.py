@@ -10,6 +10,7 @@ from copy import deepcopy
 from types import MappingProxyType
 from typing import Any
 
+from .._base.where import ConfigKey
 from ..errors import VidmemError
 from .checks import check_against, check_finite, check_keys, check_reading, check_references, check_sources
 from .coverage import has_only_pairs, is_whole, searched_corpora
@@ -90,7 +91,7 @@ def complete_config(
     check_references(completed, schema, families)
     check_against(completed)
     for name, value in completed.get(GIVEN_LIMITS, {}).items():
-        check_limit(name, value, schema, f"config key {GIVEN_LIMITS}.{name}")
+        check_limit(name, value, schema, ConfigKey(f"{GIVEN_LIMITS}.{name}"))
     check_sources(completed, schema)
     check_reading(completed)
     return completed
@@ -151,7 +152,7 @@ def _follow_coverage(config: Config, given: Config) -> None:
     """A corpus that is searched whole stores no frames, and has one clip for each video."""
     for name in config["corpora"].keys() & searched_corpora(config) if is_whole(config) else ():
         if given["corpora"][name].get("keep_frames"):
-            where, hint = f"config key corpora.{name}.keep_frames", "leave it out, or set coverage: windows"
+            where, hint = ConfigKey(f"corpora.{name}.keep_frames"), "leave it out, or set coverage: windows"
             raise VidmemError("no stored frames with coverage: whole", "keep_frames: true", where, hint)
         config["corpora"][name]["keep_frames"] = False
         for source in config["corpora"][name]["sources"]:
@@ -159,7 +160,7 @@ def _follow_coverage(config: Config, given: Config) -> None:
         if BACKGROUND_GRID % config["search"]["motion_grid"]:
             if "motion_grid" in given.get("search", {}):
                 expected = f"a divisor of {BACKGROUND_GRID}, the grid of the flows of whole videos"
-                raise VidmemError(expected, config["search"]["motion_grid"], "config key search.motion_grid")
+                raise VidmemError(expected, config["search"]["motion_grid"], ConfigKey("search.motion_grid"))
             config["search"]["motion_grid"] = math.gcd(BACKGROUND_GRID, config["flow"]["grid"])
 
 
@@ -189,7 +190,7 @@ def _follow_corpora(config: Config, given: Config) -> None:
         for key in (key for key in ("frames", "size", "fps", "fit", "max_damaged") if key not in given["models"][name]):
             values = [corpus[key]] if key in corpus else [source[key] for source in moving or corpus["sources"]]
             if any(value != values[0] for value in values):
-                where = f"config key models.{name}.{key}"
+                where = ConfigKey(f"models.{name}.{key}")
                 raise VidmemError(f"the {key} of its samples: sources of corpus {model['corpus']} differ", values, where)
             model[key] = deepcopy(values[0])
 
@@ -207,7 +208,7 @@ def _place_checkpoints(config: Config, families: Mapping[str, str]) -> None:
     """Set the path of every model with an official checkpoint to its folder of converted files: one folder a checkpoint."""
     loaded = [(f"models.{name}", model) for name, model in config["models"].items() if model["kind"] == "diffusers"]
     for name, model in loaded + [(f"inversions.{name}", model) for name, model in config["inversions"].items()]:
-        where, checkpoint = f"config key {name}", model.get("checkpoint")
+        where, checkpoint = ConfigKey(name), model.get("checkpoint")
         if "trained" in model:
             _place_trained(config["train"], model, where)
         folder = f"results/{config['run']}/converted/{conversion_of(checkpoint)}" if checkpoint else None
@@ -219,17 +220,17 @@ def _place_checkpoints(config: Config, families: Mapping[str, str]) -> None:
         model["path"] = folder
         made = families.get(checkpoint["layout"], model["pipeline"])
         if model["pipeline"] != made:
-            raise VidmemError(f"{made} for layout {checkpoint['layout']}", model["pipeline"], f"{where}.pipeline")
+            raise VidmemError(f"{made} for layout {checkpoint['layout']}", model["pipeline"], where.inner("pipeline"))
 
 
-def _place_trained(train: Config, model: Config, where: str) -> None:
+def _place_trained(train: Config, model: Config, where: ConfigKey) -> None:
     """Set the path of a model that the audit trains itself."""
     if model["trained"] not in train["models"]:
-        raise VidmemError(f"a kind of train.models: {list(train['models'])}", model["trained"], f"{where}.trained")
+        raise VidmemError(f"a kind of train.models: {list(train['models'])}", model["trained"], where.inner("trained"))
     folder = f"{train['output']}/{model['trained']}"
     if model.setdefault("path", folder) != folder or "checkpoint" in model or parts_of(model):
         hint = "leave out path, checkpoint, adapters and components"
-        raise VidmemError("a trained model without other files", "both", f"{where}.trained", hint)
+        raise VidmemError("a trained model without other files", "both", where.inner("trained"), hint)
 
 
 def conversion_of(checkpoint: Config) -> str:

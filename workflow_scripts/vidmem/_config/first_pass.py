@@ -15,6 +15,7 @@ import math
 from collections.abc import Mapping
 from typing import Any
 
+from .._base.where import ConfigKey
 from ..errors import VidmemError
 from .coverage import is_whole
 from .descriptors import AUTO_ON_GPU, for_first_pass
@@ -36,7 +37,7 @@ def settle_first_pass(completed: dict[str, Any], stated: Mapping[str, Any]) -> N
     """
     if completed.get("first_pass") is True and completed.get("coverage") != "whole":
         hint = "add --config coverage=whole, or --no-first-pass"
-        raise VidmemError("coverage: whole with a first pass", "windows", "config key coverage", hint)
+        raise VidmemError("coverage: whole with a first pass", "windows", ConfigKey("coverage"), hint)
     if completed.get("first_pass") == "auto":
         completed["first_pass"] = not _states_method(stated)
     if has_first_pass(completed) and "negatives" not in stated.get("calibration", {}):

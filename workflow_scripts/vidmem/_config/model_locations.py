@@ -6,6 +6,7 @@ from collections.abc import Container, Mapping
 from pathlib import Path
 from typing import Any
 
+from .._base.where import ConfigKey
 from ..errors import VidmemError
 from .schema import Config
 
@@ -28,13 +29,13 @@ def check_pinned(name: str, model: Config) -> None:
             of its base: a conversion is named after them.
     """
     for key, (path, revision, _) in model_places(model).items():
-        check_place(path, revision, f"config key {key} of {name}")
+        check_place(path, revision, ConfigKey(f"{key} of {name}"))
         if key == "checkpoint.base_revision" and hub_repository(path) and revision is None:
             hint = f"give a commit hash: git ls-remote https://huggingface.co/{path} HEAD"
-            raise VidmemError("a pinned revision for a hub repository", None, f"config key {key} of {name}", hint)
+            raise VidmemError("a pinned revision for a hub repository", None, ConfigKey(f"{key} of {name}"), hint)
     if "checkpoint" in model and model["checkpoint"]["sha256"] is None:
         file = model["checkpoint"]["file"]
-        raise VidmemError("the hash of a checkpoint", None, f"config key checkpoint.sha256 of {name}", f"sha256sum {file}")
+        raise VidmemError("the hash of a checkpoint", None, ConfigKey(f"checkpoint.sha256 of {name}"), f"sha256sum {file}")
 
 
 def check_there(name: str, model: Config, made: Container[str]) -> None:
@@ -52,11 +53,11 @@ def check_there(name: str, model: Config, made: Container[str]) -> None:
         if not hub_repository(path) and not Path(path).is_dir() and f"{path}/model_index.json" not in made:
             where, got = key.replace("base_revision", "base").replace("revision", "path"), "nothing"
             hint = "a single file of weights needs base: the saved model with its configuration" if Path(path).is_file() else ""
-            raise VidmemError("a saved model", f"{'a file' if hint else got} at {path}", f"config key {where} of {name}", hint)
+            raise VidmemError("a saved model", f"{'a file' if hint else got} at {path}", ConfigKey(f"{where} of {name}"), hint)
     checkpoint = model.get("checkpoint")
     if checkpoint and not Path(checkpoint["file"]).is_file():
         hint = "put it there: there are no converted files, or they are of another base or incomplete"
-        where = f"config key checkpoint.file of {name}"
+        where = ConfigKey(f"checkpoint.file of {name}")
         raise VidmemError("an official checkpoint to convert", f"nothing at {checkpoint['file']}", where, hint)
 
 
@@ -107,7 +108,7 @@ def _key_of(part: str) -> str:
     return part if part == "weights" or "." in part else f"components.{part}"
 
 
-def check_addresses(where: str, model: Config) -> None:
+def check_addresses(where: ConfigKey, model: Config) -> None:
     """Raise VidmemError for a path that is an address (https://...): it must be a folder or the name of a repository."""
     places = {"path": model["path"], "checkpoint.base": (model.get("checkpoint") or {}).get("base")}
     places |= {f"{_key_of(name)}.path": part["path"] for name, part in parts_of(model).items()}
@@ -115,4 +116,4 @@ def check_addresses(where: str, model: Config) -> None:
         if path and "://" in path:
             name = "/".join(path.partition("://")[2].split("/")[1:3])
             hint = f"the name alone: {name}" if "/" in name else "the name alone"
-            raise VidmemError("a folder, or a hub repository of the form owner/name", path, f"{where}.{key}", hint)
+            raise VidmemError("a folder, or a hub repository of the form owner/name", path, where.inner(key), hint)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 from collections.abc import Sequence
 
+from .._base.where import ConfigKey
 from ..errors import VidmemError
 from .audit import CALIBRATED
 from .descriptors import has_sscd_scale
@@ -26,7 +27,7 @@ def require_scale(config: Config, what: str) -> None:
 def check_scale(config: Config) -> None:
     """Raise VidmemError if a completed configuration asks for something that its chosen descriptor cannot give."""
     if config["regions"]["use"]:
-        require_scale(config, "config key regions.use")
+        require_scale(config, ConfigKey("regions.use"))
     if config.get("training_sources") == "scenes":
         require_scale(config, "--sources scenes")
 

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 
 import yaml
 
+from .._base.where import ConfigKey
 from .._upgrade.removed_names import REMOVED_NAMES
 from ..errors import VidmemError
 
@@ -76,7 +77,7 @@ def explain_violation(error: ValidationError) -> VidmemError:
     of_all_forms = error.schema.get("description") if error.validator == "anyOf" and isinstance(error.schema, dict) else None
     while error.context:
         error = _closest_branch(error)
-    where = "config key " + (".".join(str(part) for part in error.absolute_path) or "(top level)")
+    where = ConfigKey(".".join(str(part) for part in error.absolute_path) or "(top level)")
     if error.validator == "additionalProperties":
         known = sorted(error.schema.get("properties", {}))
         unknown = sorted(set(error.instance) - set(known))

@@ -11,6 +11,7 @@ from typing import Any
 import yaml
 
 from .._base.lists.text_encoding import unicode_codec
+from .._base.where import InFile
 from ..errors import VidmemError
 from .schema import SafeLoader
 
@@ -74,14 +75,14 @@ def _check_extent(text: str, path: Path | str) -> None:
         values += isinstance(event, yaml.ScalarEvent)
         if deepest[-1] > DEEPEST or values > MOST_VALUES:
             got, line = "more levels" if deepest[-1] > DEEPEST else "more values", event.start_mark.line + 1
-            raise VidmemError(f"at most {MOST_VALUES:,} values and {DEEPEST} levels", got, f"{path}, line {line}")
+            raise VidmemError(f"at most {MOST_VALUES:,} values and {DEEPEST} levels", got, InFile(path, f"line {line}"))
 
 
 def _at_its_line(error: yaml.MarkedYAMLError, path: Path | str) -> VidmemError:
     """What is wrong with a file, with its line. Tabs and no-break spaces are named, because nobody sees them."""
     mark = error.problem_mark or error.context_mark
     if mark and "nesting depth" in str(error.problem):  # newer builds of libyaml notice it before _check_extent does
-        return VidmemError(f"at most {DEEPEST} levels", "more levels", f"{path}, line {mark.line + 1}")
+        return VidmemError(f"at most {DEEPEST} levels", "more levels", InFile(path, f"line {mark.line + 1}"))
     if mark is None:
         return VidmemError("a file in YAML or JSON", " ".join(str(error).split())[:300], str(path))
     lines = Path(path).read_text(encoding="utf-8").splitlines()
@@ -89,7 +90,7 @@ def _at_its_line(error: yaml.MarkedYAMLError, path: Path | str) -> VidmemError:
     unseen = [(number, name) for number in around for blank, name in BLANKS.items() if blank in lines[number - 1]]
     line, got = unseen[0] if unseen else (mark.line + 1, f"{error.context or ''} {error.problem or ''}".strip())
     hint = "write plain spaces" if unseen else ""
-    return VidmemError("a file in YAML or JSON", got, f"{path}, line {line}", hint)
+    return VidmemError("a file in YAML or JSON", got, InFile(path, f"line {line}"), hint)
 
 
 def _count(node: yaml.Node, known: dict[int, int]) -> int:
@@ -112,7 +113,9 @@ def _decoded(path: Path) -> str:
         return content.decode("utf-8")
     except UnicodeDecodeError as error:
         line = content.count(b"\n", 0, error.start) + 1
-        raise VidmemError("text in UTF-8", "another encoding, such as Windows-1252", f"{path}, line {line}", hint) from error
+        raise VidmemError(
+            "text in UTF-8", "another encoding, such as Windows-1252", InFile(path, f"line {line}"), hint
+        ) from error
 
 
 def _text_of(path: Path) -> str:

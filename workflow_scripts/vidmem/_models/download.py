@@ -23,6 +23,7 @@ from typing import Any
 
 from .._base import hub
 from .._base.json_objects import read_object
+from .._base.where import ConfigKey
 from .._config.model_locations import check_place, hub_repository
 from ..errors import VidmemError
 from .adapter_files import check_adapter_file
@@ -151,7 +152,7 @@ def download(repository: str, revision: str | None, wanted: list[str] | None = N
         VidmemError: no revision is given, or the hub reports an error and its cache lacks files.
     """
     if revision is None:
-        raise VidmemError("a folder with model_index.json, or a revision", repository, "config key models.<name>.path")
+        raise VidmemError("a folder with model_index.json, or a revision", repository, ConfigKey("models.<name>.path"))
     try:
         return _download(repository, revision, wanted, variant)
     except hub.HubError as error:

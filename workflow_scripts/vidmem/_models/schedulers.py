@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from .._base.where import ConfigKey
 from ..errors import VidmemError
 from .signatures import parts_of, settings_of
 
@@ -56,7 +57,7 @@ def kept_settings(
     Raises:
         VidmemError: the other class mixes data and noise in another way, or lacks a setting. Pictures would be noise or wrong.
     """
-    hint = f"leave {where.removeprefix('config key ')} out: the model needs {saved}"
+    hint = f"leave {where.key if isinstance(where, ConfigKey) else where} out: the model needs {saved}"
     wanted = noising_of(saved, settings)
     found = noising_of(other, {name: settings.get(name, default) for name, default in taken.items()})
     if found != wanted:

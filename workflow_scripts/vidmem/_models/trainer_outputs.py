@@ -18,6 +18,7 @@ from pathlib import Path
 from types import MappingProxyType
 from typing import Any, NamedTuple
 
+from .._base.where import ConfigKey
 from .._config.model_locations import parts_of
 from ..errors import VidmemError
 from .experts import named_expert
@@ -67,7 +68,7 @@ def place_trainings(config: MutableMapping[str, Any], known: Mapping[str, Sequen
 def _placed(
     section: str, name: str, entry: Any, known: Mapping[str, Sequence[str]], placed: Placed
 ) -> Iterator[tuple[str, Any]]:
-    where = f"config key {section}.{name}"
+    where = ConfigKey(f"{section}.{name}")
     if not isinstance(entry, Mapping) or entry.get("kind") == "files" or not isinstance(entry.get("path"), str):
         yield name, entry
     elif "function" in entry or is_code(entry["path"]):

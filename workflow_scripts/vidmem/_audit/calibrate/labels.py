@@ -11,6 +11,7 @@ import pandas as pd
 from ..._base.clip_table import usable
 from ..._base.lists.list_faults import each_made
 from ..._base.lists.list_files import read_list
+from ..._base.where import InFile
 from ..._metrics.motion_comparison import MotionComparison
 from ...errors import USABLE, VidmemError
 from ..extract.clip_features import ClipFeatures, same_provenance
@@ -41,7 +42,7 @@ def read_labels(path: Path | str, clips: Mapping[str, pd.DataFrame]) -> pd.DataF
     rows: list[tuple[str, str, bool, str, int]] = []
     seen: dict[tuple[str, str, str], int] = {}
     for line, one, other, label, kind in listed:
-        where = f"{path}, line {line}"
+        where = InFile(path, f"line {line}")
         first, second = (_clip_of(name, names, where) for name in (one, other))
         _count_pair(seen, first, second, kind, line, where)
         rows += [(first, second, LABELS[label], counted, line) for counted in KINDS[kind]]
@@ -75,7 +76,7 @@ def label_rows_of(path: Path | str) -> list[tuple[int, str, str, str, str]]:
 
     def make(listed: tuple[int, dict[str, str]]) -> tuple[int, str, str, str, str]:
         line, row = listed
-        where, label, kind = f"{path}, line {line}", row["label"].lower().removesuffix(".0"), row["kind"].lower()
+        where, label, kind = InFile(path, f"line {line}"), row["label"].lower().removesuffix(".0"), row["kind"].lower()
         by_content = row["first"].startswith("content:") and row["second"].startswith("content:")
         if label not in (known := DECISIONS if by_content else LABELS):
             raise VidmemError(f"a label of {', '.join(known)}", repr(row["label"]), where)

@@ -16,6 +16,7 @@ from typing import NamedTuple
 from ...errors import VidmemError
 from ..file_faults import file_fault
 from ..formula_text import unguarded_text
+from ..where import InFile
 from .list_faults import Faults
 from .text_encoding import unicode_codec
 
@@ -128,11 +129,11 @@ def _rows(path: Path, header: Header, columns: Sequence[str], own: bool) -> Rows
                 continue
             if len(cells) > width and any(map(str.strip, cells[width:])):
                 got = f"more: {header.separator.join(cells[width:])[:80]!r}"
-                faults.add(VidmemError(f"{width} cells", got, f"{path}, line {line[0]}", "quote commas"))
+                faults.add(VidmemError(f"{width} cells", got, InFile(path, f"line {line[0]}"), "quote commas"))
                 continue
             if own and (undecoded := [name for name, place in places if place < len(cells) and UNDECODED.search(cells[place])]):
                 got = f"another encoding in the column {undecoded[0]!a}"
-                raise VidmemError("text in UTF-8", got, f"{path}, line {line[0]}", SAVE_AS_UTF8)
+                raise VidmemError("text in UTF-8", got, InFile(path, f"line {line[0]}"), SAVE_AS_UTF8)
             row = line[0], {name: text_of(cells[place]) if place < len(cells) else "" for name, place in places}
             if total:
                 yield total
@@ -160,9 +161,9 @@ def named_errors(path: Path, line: list[int]) -> Iterator[None]:
     try:
         yield
     except UnicodeError as error:
-        raise VidmemError("text in UTF-8", str(error), f"{path}, line {_undecodable(path)}", SAVE_AS_UTF8) from error
+        raise VidmemError("text in UTF-8", str(error), InFile(path, f"line {_undecodable(path)}"), SAVE_AS_UTF8) from error
     except csv.Error as error:
-        where = f"{path}, after line {line[0]}"
+        where = InFile(path, f"after line {line[0]}")
         raise VidmemError("a CSV file", str(error), where, "a quote that is not closed, or text behind it?") from error
 
 

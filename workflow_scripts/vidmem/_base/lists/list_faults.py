@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from ...errors import VidmemError
+from ..where import InFile
 
 TOLD = 10
 """Problems of a list that a message names; it counts the others."""
@@ -57,7 +58,7 @@ class Faults:
 
 
 def _place(where: str, path: Path | str) -> str:
-    return where.removeprefix(f"{path}, ")
+    return where.part if isinstance(where, InFile) and where.file == str(path) else where
 
 
 def each_made[Row, Made](rows: Iterable[Row], make: Callable[[Row], Made], path: Path | str) -> Iterator[Made]:

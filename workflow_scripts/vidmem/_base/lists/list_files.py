@@ -32,6 +32,7 @@ from pathlib import Path
 from ...errors import VidmemError
 from ..file_faults import file_fault
 from ..machine.faults import raise_if_machine_fault
+from ..where import InFile
 from .delimited import CELL, Fits, Rows, encoding_of, find_header, named_errors, read_table
 from .list_cells import caption_text, cell_text, own_text
 from .list_columns import absent_columns, count_columns, find_columns, header_hint, misspelt_columns, widened_columns
@@ -106,7 +107,7 @@ def _own_row(
 ) -> tuple[int, dict[str, str]]:
     """Cells of a row by the first name of their columns. Objects may each spell a column in another way."""
     line, cells = row
-    where, noticed, found = f"{path}, line {line}", "", {}
+    where, noticed, found = InFile(path, f"line {line}"), "", {}
     for name, spellings in columns.items():
         value = next((cells[one] for one in spellings if cells.get(one) not in (None, "")), None)
         if name in CAPTIONS:
@@ -151,7 +152,7 @@ def _lines(path: Path) -> Iterator[tuple[int, str]]:
         while text := file.readline(CELL + 1):
             line[0] += 1
             if len(text) > CELL:
-                raise VidmemError(f"lines of at most {CELL:,} characters", "a longer one", f"{path}, line {line[0]}")
+                raise VidmemError(f"lines of at most {CELL:,} characters", "a longer one", InFile(path, f"line {line[0]}"))
             yield line[0], text.removesuffix("\n")
 
 
@@ -169,9 +170,9 @@ def _object(path: Path, line: int, text: str) -> dict[str, object]:
     try:
         value = json.loads(text, object_pairs_hook=_once)
     except (ValueError, RecursionError) as error:
-        raise VidmemError("a JSON object a line", str(error)[:200], f"{path}, line {line}") from error
+        raise VidmemError("a JSON object a line", str(error)[:200], InFile(path, f"line {line}")) from error
     if not isinstance(value, dict):
-        raise VidmemError("a JSON object a line", type(value).__name__, f"{path}, line {line}")
+        raise VidmemError("a JSON object a line", type(value).__name__, InFile(path, f"line {line}"))
     return value
 
 

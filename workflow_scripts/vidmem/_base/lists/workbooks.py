@@ -17,6 +17,7 @@ from typing import Any
 from ...errors import VidmemError
 from ..machine.faults import raise_if_machine_fault
 from ..unpacking import member_blocks
+from ..where import InFile
 from .delimited import ABOVE, Fits, Rows, is_total
 
 WORKBOOKS = (".xlsx", ".xlsm")
@@ -99,7 +100,7 @@ def _rows(path: Path, title: str, first: int, places: dict[str, int]) -> Rows:
                 unsaved = place < len(values) and formulas[place].data_type == "f" and values[place] is None
                 if unsaved and cells[place].data_type == "n":
                     hint = "open the workbook in a spreadsheet and save it"
-                    raise VidmemError(f"a value of {name}", "a formula without one", f"{path}, line {line}", hint)
+                    raise VidmemError(f"a value of {name}", "a formula without one", InFile(path, f"line {line}"), hint)
             if any(_texts(values)):
                 total = is_total(_texts(values))
                 found.append((line, {name: values[place] if place < len(values) else None for name, place in places.items()}))

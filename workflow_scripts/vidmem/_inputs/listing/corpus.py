@@ -29,6 +29,7 @@ from ..._base.folder_walk import walk_folder
 from ..._base.identity import hash_text
 from ..._base.plugins import LAYOUT_GROUP, digest_plugin
 from ..._base.reasons import Code, code_of, reworded
+from ..._base.where import OfSource
 from ...errors import VidmemError
 from ..datasets.items.item import Item, Place, file_state, shard_of_clip
 from ..datasets.items.roles import REPEATS
@@ -176,7 +177,7 @@ def listed_items(source: dict) -> Iterator[Item]:
         yield item
     if item is None:
         hint = "list what the model was trained on, or leave the source out"
-        raise VidmemError("at least one clip or image", layout.empty, f"{source['path']} (source {source['name']})", hint)
+        raise VidmemError("at least one clip or image", layout.empty, OfSource(source["path"], source["name"]), hint)
 
 
 def spread_item(item: Item, count: int) -> list[Item]:

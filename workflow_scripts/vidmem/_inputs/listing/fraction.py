@@ -22,6 +22,7 @@ from typing import Any
 
 from ..._base.identity import hash_text
 from ..._base.lists.list_cells import listed_key
+from ..._base.where import OfSource
 from ...errors import VidmemError
 from ..datasets.items.item import Item, is_unread
 from ..datasets.layouts import LAYOUTS
@@ -134,4 +135,4 @@ def _drawn(source: dict, left_out: Counter[str]) -> Iterator[Item]:
         yield from items
     elif left_out:
         got = f"none of {left_out.total():,} at fraction {source['fraction']:g}"
-        raise VidmemError("a part with at least one item", got, f"{source['path']} (source {source['name']})", "raise fraction")
+        raise VidmemError("a part with at least one item", got, OfSource(source["path"], source["name"]), "raise fraction")

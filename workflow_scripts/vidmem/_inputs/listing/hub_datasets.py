@@ -21,8 +21,9 @@ from ..._base.lists.list_files import READERS
 from ...errors import FORCED, VidmemError
 from ..datasets.layouts import LAYOUTS
 
-FETCHED = "a data set that was fetched"
-"""What is expected of a data set. The error that names it says that the fetch stage is still to run."""
+
+class NotFetched(VidmemError):
+    """A data set of the Hub is not here, because the fetch stage is still to run."""
 
 
 def wanted_files(source: dict) -> list[str]:
@@ -130,6 +131,6 @@ def located(source: dict) -> dict:
         folder = _snapshot(source, local_files_only=True)
     except OSError as error:  # LocalEntryNotFoundError among them
         where = f"{source['repository']} at {source['revision']}"
-        raise VidmemError(FETCHED, "none", where, _fetch_again(source)) from error
+        raise NotFetched("a data set that was fetched", "none", where, _fetch_again(source)) from error
     check_whole(source, folder)
     return {**source, "path": str(folder / source["path"]), "root": source["root"] or str(folder)}

@@ -18,6 +18,7 @@ from typing import Any
 from ..._base.lists.list_cells import not_negative, real_number, whole_number
 from ..._base.lists.list_columns import count_columns, find_columns
 from ..._base.lists.list_faults import Faults, each_made
+from ..._base.where import InFile
 from ...errors import VidmemError
 from ..datasets.items.item import (
     HASHES,
@@ -136,7 +137,7 @@ def _are_readable(path: str, columns: list[str]) -> bool:
 
 
 def _row_item(source: dict, row: dict, line: int, path: str, identity: str) -> Item:
-    where = f"{source['path']}, line {line}"
+    where = InFile(source["path"], f"line {line}")
     faults = Faults()
 
     def cell(column: str, expected: str, read: Callable[[str], Any], otherwise: Any) -> Any:

@@ -21,6 +21,7 @@ from typing import Any
 
 from ..._base.identity import hash_text
 from ..._base.lists.caption_text import checked_text
+from ..._base.where import OfSource
 from ...errors import VidmemError
 from ..datasets.items.item import CAPTION_ROWS, LIST_ROWS, Item
 from ..datasets.layouts import LAYOUTS
@@ -47,7 +48,7 @@ def choose_by_captions(source: dict) -> tuple[list[Item], int]:
     from ..datasets.formats.published_layouts import listed_rows
 
     layout = LAYOUTS[source["kind"]]
-    where = f"{source['path']} (source {source['name']})"
+    where = OfSource(source["path"], source["name"])
     if not layout.columns or not layout.columns.caption:
         raise VidmemError("a published list with captions", source["kind"], where, "remove repeated_captions")
     required, optional, caption = layout.columns

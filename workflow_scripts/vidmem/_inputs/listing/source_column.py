@@ -14,6 +14,7 @@ from ..._base.lists.list_cells import cell_text
 from ..._base.lists.list_columns import find_columns
 from ..._base.lists.list_files import Rows, open_list, own_reader
 from ..._base.packed import PackedSort
+from ..._base.where import InFile
 from ...errors import VidmemError
 from ..datasets.formats.cells import holds_media
 from ..datasets.items.places import Row
@@ -82,7 +83,9 @@ def _in_own_rows(rows: Mapping[str, Row], column: str) -> dict[str, str]:
     for table in {row.table for row in rows.values()}:
         names, read = _opened(Path(table))
         if name := _named(column, names):
-            cells |= {Row(table, line): cell_text(row.get(name), f"{table}, line {line}").strip() for line, row in read([name])}
+            cells |= {
+                Row(table, line): cell_text(row.get(name), InFile(table, f"line {line}")).strip() for line, row in read([name])
+            }
     return {name: cells[row] for name, row in rows.items() if row in cells}
 
 
@@ -129,7 +132,7 @@ def _rows(table: Path, column: str) -> Iterator[tuple[str, str, str]]:
     if path_name is None or value_name is None or holds_media(table):
         return
     for line, row in rows([*dict.fromkeys((path_name, value_name))]):
-        where = f"{table}, line {line}"
+        where = InFile(table, f"line {line}")
         stated = cell_text(row.get(path_name), where).strip().replace("\\", "/")
         value = cell_text(row.get(value_name), where).strip()
         if stated and value:

@@ -24,6 +24,7 @@ from ..._base.identity import hash_text
 from ..._base.json_objects import read_object
 from ..._base.machine.devices import Device
 from ..._base.store import save_json
+from ..._base.where import ConfigKey
 from ..._config.model_locations import hub_repository, parts_of
 from ..._config.schema import Config
 from ..._inputs.setup.saved_model import GivenModel, first_frame_of, model_entry, settings_of_model
@@ -99,7 +100,7 @@ def check_saved(inversion: Config, folder: Path, dtype: str | None) -> None:
             check("model", inversion, folder)
         check_adapters("model", inversion, None if hub_repository(inversion["path"]) else folder)
     except VidmemError as error:
-        option = error.where.removeprefix("config key model.").partition(".")[0]
+        option = error.where.below("model").partition(".")[0] if isinstance(error.where, ConfigKey) else ""
         named = {"size": "--size", "frames": "--frames", "scheduler": "--sampler", "adapters": "--adapter"}
         raise VidmemError(error.expected, error.got, named.get(option, error.where), error.hint) from error
 

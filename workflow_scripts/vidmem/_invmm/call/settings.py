@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import json
 import math
-import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
 from ..._base.text import short_name, some
+from ..._base.where import ConfigKey
 from ..._config.schema import Config
 from ..._inputs.datasets.layouts import is_still
 from ..._inputs.setup.folder_audit import completed_config, with_source_keys
@@ -128,8 +128,9 @@ def _configuration(sides: Mapping[str, Config], entry: Config, is_prompted: bool
     try:
         return completed_config(settings)
     except VidmemError as error:  # the caller has written no configuration
-        key = re.sub(r"^config key (inversions\.model|corpora\.training)\.", "", error.where)
-        where = error.where if key == error.where else f"the option {key.replace('scheduler', 'sampler')}"
+        where = error.where
+        if isinstance(where, ConfigKey) and (key := where.below(f"inversions.{NAME}") or where.below("corpora.training")):
+            where = f"the option {key.replace('scheduler', 'sampler')}"
         raise VidmemError(error.expected, error.got, where, error.hint) from error
 
 

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from ..._base.json_objects import read_object
-from ..._base.needs import Need
+from ..._base.needs import Mismatch, Need
 from ..._config.schema import Config
 from ..._models.saved_configs import saved_scheduler
 from ..._models.saved_files import find_model
@@ -38,7 +38,7 @@ def unfit_settings(inversion: Config, folder: Path | None) -> Iterator[tuple[str
     if call is not None and prompted == (plan.mode == "none"):
         takes = "takes a prompt" if prompted else "takes no prompt"
         remedy = "empty, caption, prompt or embedding" if prompted else "mode: none"
-        yield "mode", f"a model for mode {plan.mode} expected, {pipeline} {takes}", remedy
+        yield "mode", Mismatch(f"a model for mode {plan.mode}", f"{pipeline} {takes}"), remedy
     if call is not None and not (prompted or inversion.get("first_frame")) and set(plan.acceptance.scales) != {1.0}:
         yield "plan.scales", f"{list(plan.acceptance.scales)} of a model without a prompt", "leave it out, or mode: none"
     if call is not None and inversion["frames"] > 1 and not any(name in call for name in FRAMES):
@@ -58,11 +58,11 @@ def unfit_settings(inversion: Config, folder: Path | None) -> Iterator[tuple[str
     if plan.steps % period:
         yield (
             "plan.steps",
-            f"a multiple of check_every = {period} expected, {plan.steps}",
+            Mismatch(f"a multiple of check_every = {period}", str(plan.steps)),
             f"such as {-(-plan.steps // period) * period}",
         )
     if plan.give_up_after >= plan.steps:
-        yield "plan.give_up_after", f"less than steps = {plan.steps} expected, {plan.give_up_after}", "0 never gives up"
+        yield "plan.give_up_after", Mismatch(f"less than steps = {plan.steps}", str(plan.give_up_after)), "0 never gives up"
     if folder:
         yield from _other_sampler(folder, plan.sampler)
 
@@ -77,4 +77,4 @@ def _other_sampler(folder: Path, sampler: str) -> Iterator[tuple[str, str, str]]
     is_flow = noising_of(name, saved) == FLOW
     if is_flow != (noising_of(sampler, {key: saved.get(key, usual) for key, usual in other.items()}) == FLOW):
         kind, remedy = (FLOW, "FlowMatchEulerDiscreteScheduler") if is_flow else (DIFFUSION, "DDIMScheduler")
-        yield "plan.sampler", f"a sampler of {kind} expected, as the model's {name}, {sampler}", f"{remedy}, or pipeline"
+        yield "plan.sampler", Mismatch(f"a sampler of {kind}", f"as the model's {name}, {sampler}"), f"{remedy}, or pipeline"

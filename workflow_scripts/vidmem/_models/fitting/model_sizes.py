@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from ..._base.json_objects import read_object
+from ..._base.where import ConfigKey
 from ...errors import VidmemError
 from ..adapter_files import check_adapter_file
 from ..denoiser_signatures import unusual_inputs
@@ -45,7 +46,7 @@ def check_saved_size(key: str, model: Mapping[str, Any], folder: Path) -> None:
     network = component_config(folder / "unet") or component_config(folder / "transformer")
     if not network or pixels is None or (not call and is_modular(model["pipeline"])):
         return
-    where, size = f"config key {key}.size", list(model["size"])
+    where, size = ConfigKey(f"{key}.size"), list(model["size"])
     if "height" not in call:
         side = network.get("sample_size")
         made = [value * pixels for value in (side if isinstance(side, list) else [side] * 2) if value]
@@ -72,7 +73,7 @@ def check_saved_frames(key: str, model: Mapping[str, Any], folder: Path) -> None
     call, (_, unit) = call_of(model["pipeline"]) or {}, per_latent(folder)
     if not any(name in call for name in FRAMES):
         return
-    where, frames, name = f"config key {key}.frames", model["frames"], model["pipeline"]
+    where, frames, name = ConfigKey(f"{key}.frames"), model["frames"], model["pipeline"]
     if unit and (frames - 1) % unit:
         below = (frames - 1) // unit * unit + 1
         raise VidmemError(f"{unit} n + 1 frames for this {name}", frames, where, f"{below} or {below + unit}")
@@ -106,7 +107,7 @@ def check_network(key: str, model: Mapping[str, Any], folder: Path) -> None:
         saved = read_object(Path(trained["path"]) / "config.json").get("_class_name", classes[0])  # unknown, if it is not here
     if saved not in (*classes, RENAMED) and library in ("", "diffusers"):
         hint = f"pipeline: {parts['_class_name']}, as it was saved" if "_class_name" in parts else ""
-        raise VidmemError(f"a {' or '.join(classes)} for {model['pipeline']}", saved, f"config key {key}.path", hint)
+        raise VidmemError(f"a {' or '.join(classes)} for {model['pipeline']}", saved, ConfigKey(f"{key}.path"), hint)
 
 
 def check_adapters(key: str, model: Mapping[str, Any], folder: Path | None) -> None:
@@ -137,7 +138,7 @@ def check_adapters(key: str, model: Mapping[str, Any], folder: Path | None) -> N
         if wrong or (found and not found.keys() & layers.keys()):
             got = f"another width of {wrong[0]}" if wrong else f"{len(found)} layers that it lacks, such as {next(iter(found))}"
             hint = "is it one of another model?"
-            raise VidmemError("an adapter of this model", got, f"config key {key}.adapters.{number}", hint)
+            raise VidmemError("an adapter of this model", got, ConfigKey(f"{key}.adapters.{number}"), hint)
 
 
 def check_other_scheduler(key: str, model: Mapping[str, Any], folder: Path | None) -> None:
@@ -157,7 +158,7 @@ def check_other_scheduler(key: str, model: Mapping[str, Any], folder: Path | Non
     named = read_object(folder / "model_index.json").get("scheduler") if folder else None
     if isinstance(named, list) and len(named) == 2 and named[1]:
         saved = {"_class_name": named[1]} | saved
-    check_scheduler(model["pipeline"], model["scheduler"], saved, f"config key {key}.scheduler")
+    check_scheduler(model["pipeline"], model["scheduler"], saved, ConfigKey(f"{key}.scheduler"))
 
 
 def check_invertible(key: str, folder: Path) -> None:

@@ -15,6 +15,7 @@ from ..._base.clip_shards import ClipShards
 from ..._base.clip_table import is_usable
 from ..._base.logs import LOGGER
 from ..._base.store import stacked
+from ..._base.where import InFile
 from ...errors import VidmemError
 from .caption_ranks import caption_hashes
 from .captions import text_hashes
@@ -168,7 +169,7 @@ def prompts_of_file(
     strange = listed[(listed["target"] != "") & ~listed["target"].isin(known.index)]
     if layout.clips and len(strange):
         first = strange.iloc[0]
-        raise VidmemError("a clip id of the corpus", first["target"], f"{path}, line {first['line']}")
+        raise VidmemError("a clip id of the corpus", first["target"], InFile(path, f"line {first['line']}"))
     LOGGER.info("%d prompts of %d have a target that is not in the corpus", len(strange), len(listed))
     is_lost = listed["target"].isin(known.index[_is_lost(known)]).to_numpy()
     LOGGER.info("%d of %d prompts have no usable video or image, and come last", is_lost.sum(), len(listed))

@@ -13,6 +13,7 @@ import pandas as pd
 from ..._base.identity import hash_text, slug
 from ..._base.lists.caption_text import checked_text
 from ..._base.seeding import random_stream
+from ..._base.where import ConfigKey
 from ..._config.strict_yaml import read_strictly
 from ...errors import VidmemError
 from .audit_prompts import COLUMNS
@@ -33,7 +34,7 @@ def prompts_of_grammar(path: Path | str, count: int, seed: int) -> list[str]:
         VidmemError: the file has another form or a key twice, a name has no words, or the grammar has fewer sentences.
     """
     if count < 1:
-        raise VidmemError("a number of sentences to draw", count, "config key detection.negatives.count")
+        raise VidmemError("a number of sentences to draw", count, ConfigKey("detection.negatives.count"))
     templates, words = _checked_grammar(read_strictly(path), str(path))
     stream = random_stream("negative prompts", seed)
     drawn: dict[str, None] = {}

@@ -24,6 +24,7 @@ from ..._base.lists.list_columns import count_columns, find_columns, header_hint
 from ..._base.lists.list_faults import each_made
 from ..._base.lists.list_files import open_list, own_reader
 from ..._base.logs import LOGGER
+from ..._base.where import InFile
 from ...errors import VidmemError
 from .sample_prompts import read_sample_prompts
 
@@ -135,7 +136,7 @@ def load_prompt_list(
     given["label"] = label or layout.label
     found = rows([column for column in layout.columns.values() if column in names])
     repeats: Counter[str] = Counter()
-    made = each_made(found, lambda row: _prompt_row(*row, layout, given, repeats, f"{path}, line {row[0]}"), path)
+    made = each_made(found, lambda row: _prompt_row(*row, layout, given, repeats, InFile(path, f"line {row[0]}")), path)
     tables = []
     while part := list(islice(made, PART)):
         tables.append(pd.DataFrame(part, columns=COLUMNS))

@@ -17,6 +17,7 @@ from ..._base.folder_walk import walk_folder
 from ..._base.levels import option_text
 from ..._base.machine.system import as_typed, relative
 from ..._base.store import save_csv, save_json, save_text
+from ..._base.where import ConfigKey
 from ..._config.descriptors import FULL_SIZE, ON_GPU
 from ..._inputs.datasets.items.item import Item, readable
 from ..._inputs.datasets.items.segments import SEGMENTS
@@ -48,7 +49,7 @@ def split_folder(config: Mapping[str, Any]) -> SplitFolder:
     """The folder that the section `split` names. Raises VidmemError if it may not be filled, or if nothing can be split."""
     sources = training_datasets(config)
     if "split" not in config:
-        raise VidmemError("a folder for the split", "none", "config key split.out", "vidmem split FOLDER --out FOLDER")
+        raise VidmemError("a folder for the split", "none", ConfigKey("split.out"), "vidmem split FOLDER --out FOLDER")
     if len(sources) != 1 or sources[0]["kind"] not in ("folder", "images", "list") or sources[0]["repository"]:
         got = ", ".join(source["kind"] for source in sources)
         raise VidmemError(

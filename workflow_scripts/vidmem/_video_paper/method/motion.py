@@ -18,6 +18,7 @@ from typing import NamedTuple
 
 import numpy as np
 
+from ..._base.where import ConfigKey
 from ...errors import VidmemError
 
 COSINES = ("pixel", "field")
@@ -90,7 +91,7 @@ def pool_flows(flows: np.ndarray, grid: int) -> np.ndarray:
     flows = check_flows(flows)
     height, width = flows.shape[2:]
     if height % grid or width % grid:
-        raise VidmemError(f"a divisor of the flow grid {height} x {width}", grid, "config key search.motion_grid")
+        raise VidmemError(f"a divisor of the flow grid {height} x {width}", grid, ConfigKey("search.motion_grid"))
     if (height, width) == (grid, grid):
         return flows
     return flows.reshape(len(flows), 2, grid, height // grid, grid, width // grid).mean(axis=(3, 5))

@@ -6,6 +6,7 @@ import os
 from collections import Counter
 from pathlib import Path
 
+from ..._base.where import ConfigKey
 from ...errors import VidmemError
 from ..run.context import Run
 from ..run.job_sizes import gpus_of_run
@@ -33,4 +34,4 @@ def check_cpu_time(run: Run) -> None:
         names = ", ".join(sorted({name for _, name in due}))
         got = f"no GPU, and an estimated {days:,.1f} days on {cores} core{'s' * (cores > 1)} for the samples of {names}"
         hint = "use a GPU, or fewer prompts, samples or steps; to wait that long, state device: cpu (--device cpu with --model)"
-        raise refusal(UNMET_NEED, VidmemError("a GPU, or samples that take at most a day", got, "config key device", hint))
+        raise refusal(UNMET_NEED, VidmemError("a GPU, or samples that take at most a day", got, ConfigKey("device"), hint))

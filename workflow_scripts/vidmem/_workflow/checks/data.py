@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
+from ..._base.where import ConfigKey
 from ..._config.audit import MODEL_RULES, Audit
 from ..._config.schema import Config
 from ..._inputs.video.resizing import loss_of_resizing
@@ -92,9 +93,9 @@ def missing_subject(run: Run) -> Errors:
     asked = run.plan.due_rules()
     if "hidden" in asked and not run.audit.mitigations:
         hint = "docs/how-to/guard.md has an example"
-        return {"mitigations": VidmemError("a mitigation to look behind", "none", "config key mitigations", hint)}
+        return {"mitigations": VidmemError("a mitigation to look behind", "none", ConfigKey("mitigations"), hint)}
     return {
-        key: VidmemError(what, "none", f"config key {key}", f"--config {key}=PATH -- {target}")
+        key: VidmemError(what, "none", ConfigKey(key), f"--config {key}=PATH -- {target}")
         for target, key, what in (("find", "clip", "the file to look up"), ("collection", "collection", "a folder of clips"))
         if target in asked and not run.config[key]
     }
@@ -124,17 +125,17 @@ def unreadable_lists(run: Run) -> Errors:
 
     needs = list_needs(run.config) if rules & _LISTING else []
     needs += made_needs(run.config) if rules & set(SAMPLE_READING) else []
-    return errors_of((need for need in needs if need.found != "not there"), "a list that can be read")  # see missing_files
+    return errors_of((need for need in needs if not need.is_absent), "a list that can be read")  # see missing_files
 
 
 def wrong_corpora(run: Run, errors: Errors) -> Errors:
     """An error for each corpus that a job reads and whose lists hold mistakes; none for sources that have an error already."""
-    from ..._inputs.listing.hub_datasets import FETCHED
+    from ..._inputs.listing.hub_datasets import NotFetched
 
     read = {job.wildcards.corpus for job in run.plan.due() if job.rule_name in READING}
     known = {name for name in read if errors.keys() & {source["path"] for source in run.config["corpora"][name]["sources"]}}
     found = {name: digest_corpus(run, name)[1] for name in sorted(read - known)}
-    return {f"corpus {name}": error for name, error in found.items() if error and error.expected != FETCHED}
+    return {f"corpus {name}": error for name, error in found.items() if error and not isinstance(error, NotFetched)}
 
 
 def too_little(run: Run) -> Errors:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import sys
 
 from ..._base.machine.gpu_driver import gpu_memory, visible_gpus
+from ..._base.where import ConfigKey
 from ..._config.audit import MODEL_RULES
 from ...errors import VidmemError
 from ..run.context import Run
@@ -26,11 +27,11 @@ def check_installed(run: Run) -> None:
         if due & {*MODEL_RULES, "convert_model", "train_model", "train_autoencoder", "trial", "collection", "hidden"}:
             require("this run loads a model; an audit of --training and --generated does not")
         if due & {*FOOTAGE_READING, "find"}:
-            require("config key descriptors.preset", ("torch",) * bool(run.audit.descriptor_gpus))
-            require("config key flow.estimator", ("torch",) * bool(run.audit.flow_weights))
+            require(ConfigKey("descriptors.preset"), ("torch",) * bool(run.audit.descriptor_gpus))
+            require(ConfigKey("flow.estimator"), ("torch",) * bool(run.audit.flow_weights))
         if due & {*FOOTAGE_READING, "find", "estimate"}:
             require("a source of the kind gameplay, as in the built-in example", ("ale_py",) * ("gameplay" in kinds))
-        require("config key search.gpu", ("torch",) * run.config["search"]["gpu"])
+        require(ConfigKey("search.gpu"), ("torch",) * run.config["search"]["gpu"])
 
 
 def check_gpus(run: Run) -> None:
@@ -45,7 +46,7 @@ def check_gpus(run: Run) -> None:
         return
     if fault := hide_unusable_or_full():
         if computes and device == "cuda" and not visible_gpus():
-            error = VidmemError("a GPU, as device: cuda asks", fault, "config key device", "device: auto takes the CPU")
+            error = VidmemError("a GPU, as device: cuda asks", fault, ConfigKey("device"), "device: auto takes the CPU")
             raise refusal(UNMET_NEED, error)
         taken = "the other GPUs" if visible_gpus() else "the CPU" if device == "auto" else "no GPU"
         run.invocation.warn(f"This run takes {taken}, because {fault}")
@@ -56,8 +57,8 @@ def missing_gpu(run: Run) -> Errors:
     device = run.config["device"]
     rules = sorted({job.rule_name for job in run.plan.due() if models_of(run.config, job)})
     if rules and device == "mps" and sys.platform != "darwin":
-        return {"device": VidmemError("a Mac, as device: mps asks", sys.platform, "config key device", "device: auto")}
+        return {"device": VidmemError("a Mac, as device: mps asks", sys.platform, ConfigKey("device"), "device: auto")}
     if rules and device == "cuda" and run.invocation.is_local and not gpu_memory():
-        where = f"config key device ({', '.join(rules)})"
+        where = ConfigKey(f"device ({', '.join(rules)})")
         return {"device": VidmemError("a GPU, as device: cuda asks", "none here", where, "device: cpu or auto")}
     return {}

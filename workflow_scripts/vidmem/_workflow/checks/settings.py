@@ -5,6 +5,7 @@ from __future__ import annotations
 import importlib.util
 import os
 
+from ..._base.where import ConfigKey
 from ..._config.dimension import TYPICAL_DIMENSION
 from ..._config.other_scale import require_scale
 from ..._config.schema import Config
@@ -75,18 +76,18 @@ def check_targets(run: Run) -> None:
         for rule in sorted(due & NEEDING_SCALE.keys()):
             require_scale(run.config, NEEDING_SCALE[rule])
         if "search_duplicates" in due and not run.audit.audited:
-            raise VidmemError("the corpus to search", "none", "config key duplicates", f"duplicates: {corpus}")
+            raise VidmemError("the corpus to search", "none", ConfigKey("duplicates"), f"duplicates: {corpus}")
         if "search_duplicates" in due and not run.audit.whole:
             hint = "vidmem duplicates FOLDER needs no configuration"
-            raise VidmemError("coverage: whole", "windows", "config key coverage", hint)
+            raise VidmemError("coverage: whole", "windows", ConfigKey("coverage"), hint)
         if due & {"write_duplicates", "split"} and any(map(is_partial, run.config["corpora"][corpus]["sources"])):
             hint = "remove it: the lists of files to keep would lack all that lies outside the part"
-            where = "config key fraction or repeated_captions"
+            where = ConfigKey("fraction or repeated_captions")
             raise VidmemError("a whole corpus to clean or split", "a part of one", where, hint)
         of_models = {"write_verdict", "write_content", "write_thresholds", "show_literature", "show_paper"}
         if not run.audit.models and due & of_models:
             targets = "inversion" if run.config["inversions"] else "duplicates or split"
-            raise VidmemError("a model to audit", "none", "config key models", f"without one, ask for {targets}")
+            raise VidmemError("a model to audit", "none", ConfigKey("models"), f"without one, ask for {targets}")
         if "split" in due:
             from ..._tools.split.files import split_folder
 

@@ -13,8 +13,9 @@ from typing import NamedTuple
 
 from ..._audit.calibrate.labels import listed_labels
 from ..._base.clip_table import REFERENCE_SPLITS
-from ..._base.needs import Need, correction, in_words
+from ..._base.needs import Mismatch, Need, correction, in_words
 from ..._base.statistics import negatives_needed
+from ..._base.where import InFile, file_named_by
 from ..._config.audit import absent_group_lists
 from ..._config.coverage import is_whole
 from ..._config.dimension import assumed_dimension
@@ -23,7 +24,7 @@ from ..._config.sharding import sharding_of
 from ..._inputs.datasets.layouts import LAYOUTS
 from ..._inputs.datasets.listing_calls import find_items
 from ..._inputs.listing.corpus import LISTED_FILES
-from ..._inputs.listing.hub_datasets import FETCHED
+from ..._inputs.listing.hub_datasets import NotFetched
 from ..._inputs.listing.own_layouts import SPLITS
 from ..._inputs.listing.samples.listing import list_made
 from ..._inputs.setup.counting import LISTED_ITEMS, Count, count_corpus
@@ -77,9 +78,9 @@ def amount_needs(config: Config, searches_long_lists: bool = False) -> list[Need
     for name in used:
         try:
             rows += [*_wanting(config, name), *_unknown_targets(config, name, name in skipped), *_group_needs(config, name)]
+        except NotFetched:
+            continue  # the row of the data set says that it is to be fetched
         except VidmemError as error:
-            if error.expected == FETCHED:
-                continue  # the row of the data set says that it is to be fetched
             rows.append(
                 Need("Training data", name, "missing", in_words(error), correction(error, "", f"correct {error.where}"))
             )
@@ -146,7 +147,7 @@ def _wanting(config: Config, corpus: str) -> Iterator[Need]:
     counts = _clips_by_kind(config, corpus, count)
     for want in wants if counts else []:
         if (have := want.have(counts)) < want.least:
-            found = f"at least {want.least:,} {want.what} expected, the corpus {corpus} lists {have:,}"
+            found = Mismatch(f"at least {want.least:,} {want.what}", f"the corpus {corpus} lists {have:,}")
             yield Need("Training data", want.key, "missing", found, want.remedy)
 
 
@@ -266,7 +267,7 @@ def _unknown_targets(config: Config, corpus: str, is_skipped: bool) -> Iterator[
     for name, model in _of_corpus(config["models"], corpus):
         named += _named_targets(name, model)
     if named and is_skipped:
-        yield Need("Lists", named[0][1].partition(", line")[0], "unknown", LOOKED_UP_LATER)
+        yield Need("Lists", file_named_by(named[0][1]), "unknown", LOOKED_UP_LATER)
         return
     wanted = {target for target, _ in named}
     known = {item.clip_id for _, item in find_items(config["corpora"][corpus]["sources"], wanted)} if wanted else set()
@@ -274,7 +275,7 @@ def _unknown_targets(config: Config, corpus: str, is_skipped: bool) -> Iterator[
     if strange:
         target, where = strange[0]
         found = f"{len(strange):,} targets are no clip ids of the corpus {corpus}, such as {target!r} at {where}"
-        yield Need("Lists", where.partition(", line")[0], "missing", found, "correct them; leave the field empty where unknown")
+        yield Need("Lists", file_named_by(where), "missing", found, "correct them; leave the field empty where unknown")
 
 
 def _named_targets(name: str, model: Config) -> list[tuple[str, str]]:
@@ -290,7 +291,7 @@ def _named_targets(name: str, model: Config) -> list[tuple[str, str]]:
         return []
     layout, listed = load_prompt_list(file, model["prompts"]["columns"])
     listed = listed[listed["target"] != ""] if layout.clips else listed.head(0)
-    return [(target, f"{file}, line {line}") for target, line in zip(listed["target"], listed["line"])]
+    return [(target, InFile(file, f"line {line}")) for target, line in zip(listed["target"], listed["line"])]
 
 
 def _captions_prompt(model: Config) -> bool:

@@ -36,7 +36,7 @@ def _made(config: Config, name: str, model: Config) -> Need:
     title, path = f"{model['path']} ({name})", model["path"]
     put = config["obtain"].get(path, f"put it at {path}, or correct config key models.{name}.path")
     if not Path(path).exists():
-        return Need("Models", title, "missing", "not there", put)
+        return Need("Models", title, "missing", "not there", put, is_absent=True)
     try:
         made, stray = list_made(name, model), stray_files(name, model)
     except VidmemError as error:
@@ -93,7 +93,7 @@ def _count_of_prompts(path: str, columns: Mapping[str, str]) -> int:
 def _list(config: Config, path: str, keys: str, check: Callable[[str], str]) -> Need:
     remedy = config["obtain"].get(path, f"put it at {path}, or correct config key {keys}")
     if not Path(path).exists():
-        return Need("Lists", f"{path} ({keys})", "missing", "not there", remedy)
+        return Need("Lists", f"{path} ({keys})", "missing", "not there", remedy, is_absent=True)
     try:
         return Need("Lists", f"{path} ({keys})", "here", check(path))
     except VidmemError as error:

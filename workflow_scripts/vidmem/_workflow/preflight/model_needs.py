@@ -20,6 +20,7 @@ from ..._base.machine.system import as_typed
 from ..._base.needs import Need, file_size, in_words
 from ..._base.quantities import size_of
 from ..._base.spans import Span
+from ..._base.where import ConfigKey
 from ..._config.model_locations import check_place, hub_repository, model_places, named_file, named_models
 from ..._config.schema import Config
 from ..._config.sharding import FITTED
@@ -129,8 +130,7 @@ def _model(config: Config, place: tuple, names: Sequence[str], cache: Path, comm
         bytes_here = sum(file.stat().st_size for file in folder.rglob("*") if file.is_file())
         beside = f"; {told}" if (told := loose_notice(named_models(config)[names[0]])) and key == "revision" else ""
         return Need("Models", name, "here", f"{revision or folder}, {size_of(Span.of(bytes_here))}{beside}")
-    found = f"lacks {', '.join(lacking[:3])}{' and more' if len(lacking) > 3 else ''}" if folder else "not there"
-    return _absent(config, place, names, found, command)
+    return _absent(config, place, names, lacking, command)
 
 
 def _fetch_again(file: str, record: str, command: str) -> str:
@@ -138,8 +138,9 @@ def _fetch_again(file: str, record: str, command: str) -> str:
     return f"rm {as_typed([*dict.fromkeys([file, os.path.realpath(file)])])} && {fetch_command(command, record)}"
 
 
-def _absent(config: Config, place: tuple, names: Sequence[str], found: str, command: str) -> Need:
-    """Need of a model that is absent or incomplete. The remedy depends on where the model comes from."""
+def _absent(config: Config, place: tuple, names: Sequence[str], lacking: Sequence[str], command: str) -> Need:
+    """Need of a model that is absent, or whose folder is `lacking` files. The remedy depends on where the model comes from."""
+    found = f"lacks {', '.join(lacking[:3])}{' and more' if len(lacking) > 3 else ''}" if lacking else "not there"
     path, revision, _, key = place
     name = f"{path} ({', '.join(names)})"
     if key == "revision" and "trained" in named_models(config)[names[0]]:
@@ -148,7 +149,7 @@ def _absent(config: Config, place: tuple, names: Sequence[str], found: str, comm
         what = "network" if key.startswith("components.") else "pipeline"
         if is_part(Path(path)):
             return Need("Models", name, "missing", NEEDS_BASE, f"base: <folder or repository>   for {names[0]}")
-        nested = found == "not there" and path.count("/") > 1 and not path.startswith((".", "/"))
+        nested = not lacking and path.count("/") > 1 and not path.startswith((".", "/"))
         form = "; a repository of the hub has the form owner/name" if nested else ""
         there = sorted(one.name for one in Path(path).parent.glob("*")) if Path(path).parent.is_dir() else []
         near = difflib.get_close_matches(Path(path).name, there, n=3, cutoff=0.7)
@@ -252,8 +253,8 @@ def _saved_needs(key: str, model: Config, folder: Path | None) -> Iterator[Need]
     If the files are not here, the class of the pipeline may still tell that a scheduler or a guidance scale does not fit.
     """
     checks: dict[str, Callable[[], object]] = {"scheduler": lambda: check_other_scheduler(key, model, folder)}
-    checks["guidance"] = lambda: own_scale(model["pipeline"], model.get("guidance", 1.0), f"config key {key}.guidance")
-    checks["form"] = lambda: check_form(model, folder, f"config key {key}")
+    checks["guidance"] = lambda: own_scale(model["pipeline"], model.get("guidance", 1.0), ConfigKey(f"{key}.guidance"))
+    checks["form"] = lambda: check_form(model, folder, ConfigKey(key))
     checks["adapters"] = lambda: check_adapters(key, model, folder)
     if folder:
         checks["path"] = lambda: check_network(key, model, folder)

@@ -15,6 +15,7 @@ from pathlib import Path
 from ...._base.folder_walk import known_files, walk_folder
 from ...._base.lists.list_cells import caption_text
 from ...._base.lists.list_files import Rows, open_list
+from ...._base.where import InFile, OfSource
 from ....errors import VidmemError
 from ..items.item import Item, make_item
 from .cells import PICTURE_COLUMNS, cell_bytes
@@ -43,7 +44,7 @@ def list_parquet(source: dict) -> Iterator[Item]:
     inside = os.path.isdir(root)
     paths = [path for path in known_files(walk_folder(root)) if path.name.endswith(".parquet")] if inside else [root]
     if not paths:
-        raise VidmemError("Parquet files", "none", f"{root} (source {source['name']})")
+        raise VidmemError("Parquet files", "none", OfSource(root, source["name"]))
     for path in paths:
         names, rows = open_list(path)
         footage = next((name for name in PICTURE_COLUMNS if name in names), None)
@@ -67,7 +68,7 @@ def _captions(path: Path, rows: Callable[[Sequence[str]], Rows], column: str | N
         yield from ((index, "", "") for index in range(pyarrow.parquet.ParquetFile(path).metadata.num_rows))
         return
     for line, row in rows([column]):
-        yield line - 1, *caption_text(row.get(column), f"{path}, row {line}")
+        yield line - 1, *caption_text(row.get(column), InFile(path, f"row {line}"))
 
 
 MEMBERS, HELD_OUT = ("train",), ("test", "val")

@@ -31,6 +31,7 @@ from ...._base.lists.list_cells import LEFT_OUT, caption_text, cell_text, is_rou
 from ...._base.lists.list_columns import absent_columns, count_columns, find_columns
 from ...._base.lists.list_faults import each_made
 from ...._base.lists.list_files import open_list
+from ...._base.where import InFile, OfSource
 from ....errors import VidmemError
 from ..items.item import DOWNLOADED, HASHES, OUTSIDE, VIDEO_ENDINGS, Item, make_item, parse_place, place_inside, readable
 
@@ -81,7 +82,7 @@ def _passing(rows: Rows, column: str, test: Callable[[str], bool], where: str) -
 
 def _row(listed: tuple[int, Mapping[str, object]], columns: Mapping[str, str], caption: str, path: Path) -> Row:
     line, row = listed
-    where = f"{path}, line {line}"
+    where = InFile(path, f"line {line}")
     cells = {name: cell_text(row.get(column), where).strip() for name, column in columns.items() if name != caption}
     if caption in columns:
         cells[caption], noticed = caption_text(row.get(columns[caption]), where)
@@ -101,7 +102,7 @@ def list_parts(source: dict, suffixes: Sequence[str]) -> list[Path]:
         return [path]
     parts = known_files(entry for entry in entries_of(path) if entry.path == path or entry.path.suffix.lower() in suffixes)
     if not parts:
-        raise VidmemError(f"files that end in {', '.join(suffixes)}", "none", f"{path} (source {source['name']})")
+        raise VidmemError(f"files that end in {', '.join(suffixes)}", "none", OfSource(path, source["name"]))
     return parts
 
 
@@ -222,7 +223,7 @@ def _ucf_folder(source: dict, entries: Sequence[Entry]) -> Iterator[tuple[str, s
     files = [entry.path.relative_to(path).as_posix() for entry in entries if entry.path.name.endswith(".avi")]
     if not files:
         got = next((entry.problem for entry in entries if entry.problem), "none")
-        raise VidmemError("class folders with .avi files", got, f"{path} (source {source['name']})")
+        raise VidmemError("class folders with .avi files", got, OfSource(path, source["name"]))
     yield from ((str(path), name, source["split"]) for name in files)
 
 
@@ -235,7 +236,7 @@ def _ucf_lists(source: dict) -> Iterator[tuple[str, str, str]]:
     for part, split in both:
         rows = open_list(part)[1](["prompt"])
         listed = ((line, str(row["prompt"]).split()) for line, row in rows)
-        found = [(f"{part}, line {line}", words[0], split) for line, words in listed if words]
+        found = [(InFile(part, f"line {line}"), words[0], split) for line, words in listed if words]
         if not found:
             raise VidmemError("at least one file", "none", str(part))
         yield from found

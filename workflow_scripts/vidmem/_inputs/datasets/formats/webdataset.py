@@ -23,6 +23,7 @@ from ...._base.lists.list_files import cell_text, open_list
 from ...._base.lists.text_encoding import decode_text
 from ...._base.machine.faults import raise_if_machine_fault
 from ...._base.reasons import joined
+from ...._base.where import InFile
 from ....errors import ClipError, VidmemError
 from ...video.files import check_file
 from ..items.item import (
@@ -280,7 +281,7 @@ def _hashes_beside(path: Path) -> dict[str, Expected]:
     columns = [name for name in ("key", *DOWNLOAD_COLUMNS) if name in names]
     if "key" not in columns or not set(HASHES) & set(columns):
         return {}
-    cells = ({name: cell_text(row.get(name), f"{path}, line {line}") for name in columns} for line, row in rows(columns))
+    cells = ({name: cell_text(row.get(name), InFile(path, f"line {line}")) for name in columns} for line, row in rows(columns))
     return {row["key"]: download_hashes(row) for row in cells}
 
 
@@ -300,7 +301,7 @@ def _not_inside(source: dict, path: Path, seen: Collection[str], damage: str) ->
         hint = "a Parquet file beside a tar has to be the one that img2dataset writes"
         raise VidmemError("columns key and status", names, str(beside), hint)
     for line, row in rows([name for name in columns if name in names]):
-        told = {name: cell_text(row.get(name), f"{beside}, line {line}") for name in columns}
+        told = {name: cell_text(row.get(name), InFile(beside, f"line {line}")) for name in columns}
         problem, status = download_problem(told["status"], told["error_message"]), "gone"
         if told["status"] == "success":
             problem, status = damage or "listed beside the tar, not in it", "undecodable" if damage else "missing"

@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING, Any
 
 from ...._base.folder_walk import ATTRIBUTES, Entry
 from ...._base.machine.faults import suppress_file_faults
+from ...._base.where import OfSource
 from ....errors import ClipError, VidmemError
 from ...datasets.arrays.containers.signatures import START_BYTES, may_be_container
 from ...datasets.formats.cells import holds_media
@@ -122,7 +123,7 @@ class Tree:
         self._members = dict[Path, tuple[Path, str]]()
         found = [Entry(path)] if packed else walk_source(source)
         if not packed and found and found[0].path == path:
-            raise VidmemError("a folder", found[0].problem or "a file", f"{path} (source {source['name']})")
+            raise VidmemError("a folder", found[0].problem or "a file", OfSource(path, source["name"]))
         if packed and "only" in source:
             excluded = _with_all_but(excluded, [f"{glob.escape(path.name)}/{pattern}" for pattern in source["only"]])
         self.is_excluded = excluded

@@ -31,6 +31,7 @@ from typing import Any, NamedTuple
 
 from ...._base.lists.list_columns import find_columns
 from ...._base.lists.list_faults import each_made
+from ...._base.where import InFile
 from ....errors import VidmemError
 from ...datasets.items.guesses import Guesses
 from ...datasets.items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, Place
@@ -81,7 +82,7 @@ class _Row(NamedTuple):
 
     @property
     def where(self) -> str:
-        return f"{self.file}, line {self.line}"
+        return InFile(self.file, f"line {self.line}")
 
     def may_mean(self, sample: Path) -> bool:
         """Whether a row whose own file is absent may mean a sample of the same name. Their folders must not contradict."""

@@ -20,6 +20,7 @@ from ...._base.lists.caption_text import checked_text, no_caption
 from ...._base.lists.list_cells import DigitsLeftOut, not_negative, whole_number
 from ...._base.lists.list_faults import Faults, each_made
 from ...._base.reasons import code_of, joined, reworded
+from ...._base.where import InFile
 from ....errors import VidmemError
 from ...datasets.items.item import (
     IMAGE_SUFFIXES,
@@ -323,12 +324,12 @@ def _list_rows(path: Path, exclude: Iterable[str] = ()) -> Iterator[tuple[str, d
         if cells["input"]:
             cells["input"] = str(root / cells["input"])
             if not os.path.isfile(cells["input"]):
-                raise VidmemError("the image or video that the model was given", cells["input"], f"{path}, line {line}")
+                raise VidmemError("the image or video that the model was given", cells["input"], InFile(path, f"line {line}"))
         cells["prompt"] = checked_text(cells["prompt"])[0] or cells["prompt"]  # without a mark, else a prompt has two ids
         item = Item("", "", "folder", parse_place(str(root / cells["path"])), noticed=cells.get("noticed", ""))
         if root != path.parent:
             item = replace(item, read_as=(*item.read_as, OTHER_ROOT))
-        where = f"{path}, line {line}"
+        where = InFile(path, f"line {line}")
         first, *others = as_pages(replace(item, name=cells["path"]))
         yield where, cells | {"line": str(line), "path": first.name}, first
         later_pages += [(where, cells | {"path": page.name, "sample": ""}, page) for page in others]
