@@ -25,7 +25,6 @@ from pathlib import Path
 from typing import BinaryIO
 
 from ...errors import VidmemError
-from ..where import ConfigKey
 from .file_locks import lock_file
 from .gpu_driver import visible_gpus
 
@@ -64,7 +63,7 @@ def claim_device(wanted: str, gpus_given: int, wait_s: float = math.inf) -> Devi
         logging.getLogger("vidmem").warning("%s. This job takes %s.", fault, "another GPU" if present else "no GPU")
     if wanted == "cuda" and not (gpus_given and present):
         got = fault or f"{gpus_given} granted, {len(present)} present"
-        raise VidmemError("a GPU", got, ConfigKey("device"), "run with --resources gpu=N, or device: auto")
+        raise VidmemError("a GPU", got, "config key device", "run with --resources gpu=N, or device: auto")
     if wanted in ("cpu", "mps") or not gpus_given or not present:
         os.environ["CUDA_VISIBLE_DEVICES"] = ""
         return Device("cpu")
@@ -82,7 +81,7 @@ def claim_for_generation(wanted: str, gpus_given: int) -> Device:
 
     if not torch.backends.mps.is_available():
         raise VidmemError(
-            "the GPU of a Mac, as device: mps asks", "none that torch can use", ConfigKey("device"), "device: auto"
+            "the GPU of a Mac, as device: mps asks", "none that torch can use", "config key device", "device: auto"
         )
     return Device("mps")
 

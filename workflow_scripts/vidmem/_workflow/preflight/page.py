@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from dataclasses import asdict
 from pathlib import Path
 
 from ..._base.needs import SECTIONS, STATES, Need
@@ -89,4 +88,5 @@ def verdict_line(needs: Sequence[Need], command: str, cluster: str = "") -> str:
 
 def preflight_record(run: str, needs: Sequence[Need]) -> dict:
     """The page as a dictionary for JSON."""
-    return {"run": run, "complete": not lacking(needs), "needs": [asdict(need) for need in needs]}
+    rows = [{key: getattr(need, key) for key in ("section", "name", "state", "found", "remedy")} for need in needs]
+    return {"run": run, "complete": not lacking(needs), "needs": rows}
