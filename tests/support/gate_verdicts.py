@@ -2,6 +2,7 @@
 
 import pandas as pd
 
+from vidmem._base.formats import VERDICT_FORMAT
 from vidmem._records.verdict import METHOD
 from vidmem._tools.gate.comparison import compare_verdicts
 from vidmem._tools.gate.record import record_of_rows
@@ -19,7 +20,12 @@ def verdict(content, motion=(), prompts=40, name="m"):
     model = {"prompts": ids, "n_prompts": prompts, "replayed": {"content": list(content), "motion": list(motion)}, **kinds}
     model |= {"prompted": True, "n_failed": 0, "training": {"n_clips": 78, "n_compared": 78}}
     rule = {"margin": 0.1, "missing": 0.1}
-    return {"format": 1, "models": {name: model}, "provenance": {"corpus_sha256": "a" * 64, "method": METHOD}, "answer": rule}
+    return {
+        "format": VERDICT_FORMAT,
+        "models": {name: model},
+        "provenance": {"corpus_sha256": "a" * 64, "method": METHOD},
+        "answer": rule,
+    }
 
 
 def lacking(compared=78, failed=0):
