@@ -106,7 +106,7 @@ def items_in(collection: Any, name: str) -> Iterator[Element]:
     for key, value in collection.items() if isinstance(collection, Mapping) else enumerate(_in_order(collection)):
         stem, where = str(key) if isinstance(collection, Mapping) else f"{name}-{key}", f"{name}[{key!r}]"
         if (batch := samples_in(value)) is None:
-            value = _field(value, batched, where)
+            value = _field(value, batched, where, is_first=key == 0)
             batch = value if batched or (getattr(value, "ndim", 0) == 5 and len(value) > 1) else None
         if batch is None and may_hide_loader and getattr(value, "ndim", 0) == 4:
             print(
@@ -136,12 +136,12 @@ def _has_pixels(value: Any) -> bool:
     return is_file or isinstance(value, Image.Image) or (is_array(value) and value.ndim >= 3)
 
 
-def _field(record: Any, batched: bool, where: str) -> Any:
+def _field(record: Any, batched: bool, where: str, is_first: bool) -> Any:
     """The image or video in a record such as (image, label) or {"video": ..., "caption": ...}; any other value itself."""
     if isinstance(record, Mapping):
         keys = [key for key in record if _has_pixels(record[key])]
         chosen = [key for key in FIELDS if key in keys][:1] or keys
-        if chosen != keys and where.endswith("[0]"):  # the other records are alike
+        if chosen != keys and is_first:  # the other records are alike
             print(f"Of the fields {', '.join(map(str, keys))} of {where}, only {chosen[0]} is compared.", file=sys.stderr)
         fields, got = [record[key] for key in chosen], f"the keys {', '.join(map(str, record))}"
     elif isinstance(record, list | tuple) and record:

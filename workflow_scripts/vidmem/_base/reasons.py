@@ -156,6 +156,8 @@ class Code(StrEnum):
     """There are too few prompts or samples to tell a rise from chance."""
 
     # Why a split puts an item where it does
+    TRAINER_SAMPLE = auto()
+    """A trainer generated it, and saved it among the training data."""
     BRIDGE = auto()
     """It shares footage or a scene with both sides."""
     PLACED_EARLIER = auto()

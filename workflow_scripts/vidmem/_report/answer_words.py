@@ -26,9 +26,9 @@ from .phrases import ONLY_PAIRS, SIDES, is_of_images, part_of, searched_share, u
 
 ALL_KINDS: tuple[Kind, ...] = (*KINDS, REGIONS)
 SAYS = {
-    REPLAYS: "The model has memorized {what} from its training data.",
-    NO_EVIDENCE: "There is no evidence that the model has memorized {what} from its training data.",
-    INCONCLUSIVE: "The audit is inconclusive on whether the model has memorized {what} from its training data.",
+    REPLAYS: "The model has memorized {what} from {data}.",
+    NO_EVIDENCE: "There is no evidence that the model has memorized {what} from {data}.",
+    INCONCLUSIVE: "The audit is inconclusive on whether the model has memorized {what} from {data}.",
 }
 """Answer -> what the statement says of a kind of memorization. Nothing is said where the answer is not defined."""
 BENCHMARK_METRIC = "cofs"
@@ -255,9 +255,8 @@ def statement_answers(model: ModelVerdict, level: float) -> Iterator[tuple[str, 
         if kind not in model or model[kind]["answer"] not in SAYS:
             continue
         by_kind = model[kind]
-        claim = SAYS[by_kind["answer"]].format(what=kind)
-        if part_of(model):
-            claim = claim.replace("its training data", "the searched part of its training data")
+        data = "the searched part of its training data" if part_of(model) else "its training data"
+        claim = SAYS[by_kind["answer"]].format(what=kind, data=data)
         interval = ""
         if by_kind["answer"] == REPLAYS and (rate := by_kind.get("rests_on")):
             interval = f"The {percent(level)} interval of that rate is {percent(rate['low'])} to {percent(rate['high'])}."

@@ -139,5 +139,5 @@ def test_the_sample_does_not_depend_on_the_order():
 
 def test_an_index_of_motion_without_a_measured_recall_is_not_searched(tmp_path):
     recall = recall_of_motion(np.full(3, np.nan), np.full(3, np.nan), 0.5, 0.95)
-    (file := tmp_path / "certificate.json").write_text(json.dumps({"text": recall.text()}))
+    (file := tmp_path / "certificate.json").write_text(json.dumps(vars(recall) | {"text": "in any words"}))
     assert CertifiedIndex.open(["motion.faiss"], [str(file)], {}, 1) is None

@@ -330,11 +330,13 @@ def test_what_is_left_out_is_a_table_and_no_zero():
     assert set(table["model"]) == {"closed"}
     assert table["reason"].str.startswith("generated elsewhere: ").all()
     assert len(not_done_table({"open": {"kind": "diffusers"}}, detection)) == 0
-    none = [["open", kind, "not_defined", why, ""] for kind in ("content", "motion") for why in ("no negative prompt", "few")]
-    detection["motion detection"] = pd.DataFrame(none, columns=columns)
+    none = [["open", "content", "not_defined", "in any words", 0, 3], ["open", "motion", "not_defined", "few", 0, 0]]
+    detection["motion detection"] = pd.DataFrame(none, columns=[*columns, "n_positive"])
     (row,) = not_done_table({"open": {"kind": "diffusers"}}, detection).to_dict("records")
     assert (row["what"], row["status"]) == ("motion detection", "not_defined")
-    assert row["reason"].startswith("few; no negative prompt (detection.negatives")
+    assert row["reason"].startswith("few; in any words (detection.negatives")
+    detection["motion detection"]["n_positive"] = 0
+    assert not_done_table({"open": {"kind": "diffusers"}}, detection)["reason"].tolist() == ["few; in any words"]
 
 
 def test_too_few_harmless_prompts_for_a_guard_are_told_where_it_is_made():

@@ -57,7 +57,8 @@ def duplicate_tables(
     pairs = Pairs(found, items, judge, decided or {})
     files = items["file"].to_dict()
     own = items[items["set"] == TRAINING]
-    set_aside = {name: parts[name].set_aside for name in own.index if parts[name].set_aside}
+    # Without their codes: in duplicates.csv, these reasons have the code `other`.
+    set_aside = {name: str(parts[name].set_aside) for name in own.index if parts[name].set_aside}
 
     leaks = find_leaks(pairs, {*items.index.difference(own.index)})
     leaking_part = {parts[name].example: files[name] for name in leaks}

@@ -23,9 +23,6 @@ SAME = 1e-5
 """Scores that differ by less count as equal, because the product of a block and the product of a pair round differently."""
 
 
-_UNMEASURED = "recall not measured, as no sampled clip has a match; the search scans exactly"
-
-
 @dataclass(frozen=True)
 class CertifiedIndex:
     """An opened index, and the text on its recall that goes to the column `search` of a table of matches."""
@@ -48,9 +45,10 @@ class CertifiedIndex:
         import faiss
 
         faiss.omp_set_num_threads(threads)
-        if (text := json.loads(Path(certificate[0]).read_text(encoding="utf-8"))["text"]) == _UNMEASURED:
+        recall = json.loads(Path(certificate[0]).read_text(encoding="utf-8"))
+        if not recall["at_1"]["n"]:
             return None
-        return cls(open_for_search(index[0], search["parameters"], search["gpu"]), f"index {search['index']}: {text}")
+        return cls(open_for_search(index[0], search["parameters"], search["gpu"]), f"index {search['index']}: {recall['text']}")
 
 
 @dataclass(frozen=True)
@@ -74,7 +72,7 @@ class Recall:
         'recall at 1 1 of 4, at 0.5 none of the sample'
         """
         if not self.at_1["n"]:
-            return _UNMEASURED
+            return "recall not measured, as no sampled clip has a match; the search scans exactly"
         share = (
             "none of the sample"
             if not self.at_threshold["n"]

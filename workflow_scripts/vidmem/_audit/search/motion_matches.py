@@ -34,6 +34,10 @@ from .references import (
 )
 from .scan_plan import scan_plan
 
+NO_REFERENCE_WINDOW = "no reference window"
+"""A code in the column `natural`, as `short` and `static` are: the query moves, but no training clip has a window to compare.
+Stored tables hold it, so it is never reworded. Each output has its own words for these codes."""
+
 
 def block_of(
     features: ClipFeatures, clip_ids: Sequence[str], rule: MotionRule, grid: int = 0, query: bool = False
@@ -248,7 +252,7 @@ def motion_matches(
             rows.append((query, match.reference, *places, score, rank, search, metric, "", estimator, match.view, "", ""))
         segments += [(match.segment_frames, match.speed) for match in matches] or [(np.nan, np.nan)]
         if not matches:
-            reason = why_natural(queries, index) or "no reference window"
+            reason = why_natural(queries, index) or NO_REFERENCE_WINDOW
             rows.append((query, "", -1, -1, np.nan, 1, search, metric, reason, estimator, "", "", ""))
     table = pd.DataFrame(rows, columns=COLUMNS)
     aligns = metric.removesuffix(UNFILTERED) in aligning_metrics()

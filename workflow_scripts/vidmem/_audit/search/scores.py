@@ -18,7 +18,7 @@ from ..._video_paper.method.natural_motion import allowed_pairs, natural_windows
 from ...errors import VidmemError
 from ..extract.clip_features import ClipFeatures
 from .exact_motion import MotionBlock
-from .motion_matches import block_of
+from .motion_matches import NO_REFERENCE_WINDOW, block_of
 from .motion_segments import Aligner
 
 COLUMNS = [
@@ -191,7 +191,7 @@ def window_reasons(features: ClipFeatures, clip_id: str, rule: MotionRule) -> np
     return natural_windows(measures.at(rule.compared_pairs(measures.magnitude)), rule.k, rule.filter)
 
 
-UNDEFINED = ("short", "no reference window")  # one of the clips has no window: there is no score, and no share to count it in
+UNDEFINED = ("short", NO_REFERENCE_WINDOW)  # one of the clips has no window: there is no score, and no share to count it in
 
 
 def is_defined(natural: pd.Series) -> pd.Series:

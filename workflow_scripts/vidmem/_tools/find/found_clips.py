@@ -10,6 +10,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
+from ..._audit.search.motion_matches import NO_REFERENCE_WINDOW
 from ..._audit.verify.grades import TEMPLATE
 from ..._base.text import on_one_line
 from ..._inputs.datasets.clip_frames import Frames
@@ -24,12 +25,12 @@ from ..._report.match_rows import training_file
 from ..._report.pages.rendering import HEIGHT, data_address, render_page
 from ..._report.phrases import versions_clause
 
-ROLES = {"training": "Training data of {}", "held out": "Held-out data of {}", "generated": "Samples of {}"}
-"""What a searched set is -> words for it; a corpus or the label of a model stands for {}."""
+ROLES = {"training": "Training data", "held out": "Held-out data", "generated": "Samples"}
+"""What a searched set is -> words for it."""
 COLUMNS = FIND.names_before("verified")
 REASONS = {
     "short": "an image, or too short for motion", "static": "no object motion", "affine": "camera motion only",
-    "entropy": "uniform motion only", "no reference window": "nothing to compare",
+    "entropy": "uniform motion only", NO_REFERENCE_WINDOW: "nothing to compare",
 }  # fmt: skip
 """Why a window has no score by motion -> words."""
 INDEX = ("faiss", "lists"), ("certificate.json",)
@@ -151,8 +152,8 @@ def _set_name(role: str, where: str) -> str:
     ('Training data of films', 'Training data')
     """
     if role != "generated" and where == "training":
-        return ROLES[role].removesuffix(" of {}")
-    return ROLES[role].format(where)
+        return ROLES[role]
+    return f"{ROLES[role]} of {where}"
 
 
 def headline(name: str, found: pd.DataFrame) -> str:
@@ -183,7 +184,7 @@ def set_lines(words: str, kind: str, rows: pd.DataFrame) -> list[str]:
     """What was found in one set by one kind: a sentence, and a line for each of the best clips that count."""
     scored, hits = rows[rows["score"].notna()], rows[rows["verdict"].astype(bool)]
     if not len(scored):
-        still = kind == "motion" and not (rows["reason"] == "no reference window").any()
+        still = kind == "motion" and not (rows["reason"] == NO_REFERENCE_WINDOW).any()
         why = "the file shows no object motion" if still else "nothing to compare"
         return [f"{words}, {kind}: not compared, {why}."]
     best = scored.sort_values(["score", "clip_id"], ascending=[False, True]).iloc[0]

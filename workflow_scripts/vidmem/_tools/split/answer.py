@@ -11,7 +11,6 @@ import pandas as pd
 from ..._audit.keeping.tables import TRAINING
 from ..._base.reasons import Code, is_mainly
 from ..._base.text import on_one_line, percent, short_name, some
-from ..._inputs.listing.examples.trainer_folders import SAMPLE
 from ...errors import USABLE
 from ..duplicates.answer import examples
 from .side_names import HELD_OUT, LEFT_OUT, SIDES
@@ -40,7 +39,7 @@ def split_answer(
     held_sources = table[table["side"] == HELD_OUT].drop_duplicates("example")["training_source"]
     whole = table[(table["side"] != LEFT_OUT) & (table["set_aside"] == "")].drop_duplicates(["example", "side"])
     classes = whole[whole["label"] != ""].groupby("label")["side"]
-    proper_side = table["set_aside"].map({SAMPLE: LEFT_OUT}).fillna(TRAINING)
+    proper_side = table["set_aside_code"].map({Code.TRAINER_SAMPLE.value: LEFT_OUT}).fillna(TRAINING)
     is_misplaced = (table["set_aside"] != "") & (table["side"] != proper_side) & (table["side"] != LEFT_OUT)
     is_compared = table["example"].isin(table.loc[table["status"].isin(USABLE), "example"])
     independent = len(held_sources) - int(held_sources[held_sources != ""].duplicated().sum())

@@ -24,9 +24,8 @@ from ..._audit.footage.shared_footage import INTRO, SCENE
 from ..._audit.keeping.pairs import MAX_LOST_S
 from ..._audit.keeping.tables import ON_ONE_SIDE, TRAINING, Tables
 from ..._base.groups import both_ways, components
-from ..._base.reasons import Code, Reason, reason_columns
+from ..._base.reasons import Code, Reason, code_of, reason_columns
 from ..._base.seeding import seed_of
-from ..._inputs.listing.examples.trainer_folders import SAMPLE
 from ..._records.outputs.duplicates import SPLIT_ITEMS
 from ...errors import USABLE
 from .holding_out import Labels
@@ -38,7 +37,7 @@ BRIDGE = Reason(Code.BRIDGE, "it shares footage or a scene with both sides")
 EARLIER = Reason(Code.PLACED_EARLIER, "placed earlier")
 REPEAT = Reason(Code.REPEATED_ROW, "it repeats a row of its list, and follows that row")
 COLUMNS = SPLIT_ITEMS.names
-"""The columns of split.csv. A split_table also has `id` and `reason_code`."""
+"""The columns of split.csv. A split_table also has `id`, `reason_code` and `set_aside_code`."""
 
 
 def split_table(
@@ -98,8 +97,10 @@ def split_table(
     table = items.assign(side=pd.Series(sides), **reason_columns([reasons.get(name, "") for name in items.index]))
     table["training_source"] = [sources.get(name, "") for name in table.index]
     table["set_aside"] = [set_aside.get(name, "") for name in table.index]
+    table["set_aside_code"] = [str(code_of(set_aside.get(name, "")) or "") for name in table.index]
     crossing = {name for name in earlier.keys() - unusable if _sides_near([name], links, sides) >= {*SIDES} or rows[name].leak}
-    return _with_leaks(table, crossing, leaking_scenes(scene_links, sides)).reset_index()[[*COLUMNS, "id", "reason_code"]]
+    table = _with_leaks(table, crossing, leaking_scenes(scene_links, sides))
+    return table.reset_index()[[*COLUMNS, "id", "reason_code", "set_aside_code"]]
 
 
 def _with_leaks(table: pd.DataFrame, crossing: set[str], scenes: Mapping[str, str]) -> pd.DataFrame:
@@ -164,7 +165,7 @@ def _settled(
         elif known := {earlier[name] for name in names if name in earlier}:
             found |= dict.fromkeys(names, (min(known, key=SIDES.index), ""))
         elif why := set_aside.get(names[0]):
-            found |= dict.fromkeys(names, (LEFT_OUT if why == SAMPLE else TRAINING, why))
+            found |= dict.fromkeys(names, (LEFT_OUT if code_of(why) is Code.TRAINER_SAMPLE else TRAINING, why))
         elif len(_sides_near(names, links, earlier)) > 1:
             found |= dict.fromkeys(names, (LEFT_OUT, BRIDGE))
         elif not any(row.keep for row in own):

@@ -108,7 +108,8 @@ def _undetected(model: str, what: str, own: pd.DataFrame, settings: Mapping) -> 
         return []
     reasons = "; ".join(sorted(set(own["reason"])))
     source = _HELD_OUT if settings.get("first_frame") else "detection.negatives lists non-memorized prompts"
-    cure = f" ({source})" if "no negative prompt" in reasons else ""
+    lacks_negatives = (pd.to_numeric(own["n_positive"]) > 0) & (pd.to_numeric(own["n_negative"]) == 0)
+    cure = f" ({source})" if lacks_negatives.any() else ""
     return [(model, what, "not_defined", reasons + cure)]
 
 

@@ -261,7 +261,7 @@ class _Prices:
             "flow": ("compute_flow", stored_estimator(self.config), "pair"),
         }.get(_last_factor(term))
         rate = find_rate(self.rates["cpu"], *keys) if keys else None
-        return rate if rate and rate.source.startswith(OWN_RUN) else None
+        return rate if rate and rate.is_own else None
 
     def _mean_job_s(self, rule: str, subject: Mapping[str, str]) -> float:
         """The mean wall time of the finished jobs of a rule on one subject; 0 if there are none."""

@@ -47,6 +47,7 @@ class Rate:
         seconds: seconds per unit; start: seconds of a job before its first unit.
         source: what was measured, where and when.
         rule: for an evaluation, the rule in which it was measured. For example, a generation also decodes and records.
+        is_own: whether the user's own jobs were measured.
     """
 
     of: str
@@ -56,6 +57,7 @@ class Rate:
     start: float
     source: str
     rule: str = ""
+    is_own: bool = False
 
 
 def load_rates(device: str, path: Path | str = FILE) -> list[Rate]:
@@ -221,7 +223,7 @@ def rates_of_jobs(jobs: Iterable[Job], source: str, starts: Mapping[str, float])
         if unit in FEATURE_UNITS and known and sum(job.seconds for job in done) < TELLING * known * len(done):
             continue
         seconds, start = fit_rate([job.units for job in done], [job.seconds for job in done], known)
-        rates.append(Rate(of, variant, unit, seconds, start, source, rule))
+        rates.append(Rate(of, variant, unit, seconds, start, source, rule, is_own=True))
     return rates
 
 

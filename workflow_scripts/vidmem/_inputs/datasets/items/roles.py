@@ -29,7 +29,7 @@ TRAINING_BESIDE_TEST = Reason(Code.TRAINING_BESIDE_TEST, f"{_OTHER_SIDE}: traini
 """The problems of entries that are no items of their set, or how these problems begin."""
 REPEATS = Reason(Code.REPEATED_ROW, "repeats")
 """How the problem of an item begins that is listed twice."""
-REGULARIZATION = "a regularization image"
+REGULARIZATION = Reason(Code.REGULARIZATION, "a regularization image")
 """Why a training image is set aside: a trainer shows it to preserve a class, and not to learn it."""
 
 TEST_ARRAYS = "test_arrays"

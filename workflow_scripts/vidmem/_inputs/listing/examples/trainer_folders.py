@@ -15,6 +15,7 @@ from typing import Any
 import yaml
 
 from ...._base.lists.text_encoding import decode_text
+from ...._base.reasons import Code, Reason, code_of
 from ...datasets.items.item import has_own_files
 from ...datasets.items.roles import REGULARIZATION
 from ..corpus import list_source
@@ -23,7 +24,7 @@ from ..trainers.conventions import is_named_by_trainer
 from .part_names import ending_of, folders_above
 from .set_files import SetFiles
 
-SAMPLE = "a sample of a trainer"
+SAMPLE = Reason(Code.TRAINER_SAMPLE, "a sample of a trainer")
 REGULARIZATION_FOLDER = re.compile(
     r"(regs?|prior([-_ ]preservation)?)([-_ ]?(images?|imgs?|data|dir))?|class[-_ ](images?|imgs?|data)(_dir)?"
     r"|(.*[-_ ])?regulari[sz]ations?([-_ ].*)?",
@@ -70,7 +71,7 @@ class TrainerFolders:
             beside_concepts = bool(concepts) and not any(concept.startswith(f"{folder}/") for concept in concepts)
             return parent in with_weights or beside_concepts or any(map(OUTPUT_FOLDER.fullmatch, parent.split("/")))
 
-        found = {}
+        found: dict[str, str] = {}
         for clip_id, (name, *_) in self._files.names.items():
             for folder in folders_above(name):
                 if folder in self._regularization:
@@ -120,4 +121,4 @@ def regularization_ids(dataset: Mapping[str, Any]) -> list[str]:
     if not has_own_files(dataset) or dataset.get("split") == "heldout" or not os.path.exists(dataset["path"]):
         return []
     set_aside = TrainerFolders(SetFiles(dataset, list_source(dict(dataset)))).set_aside()
-    return [name for name, reason in set_aside.items() if reason == REGULARIZATION]
+    return [name for name, reason in set_aside.items() if code_of(reason) is Code.REGULARIZATION]
