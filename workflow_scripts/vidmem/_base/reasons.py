@@ -157,7 +157,7 @@ class Code(StrEnum):
 
     # Why a split puts an item where it does
     TRAINER_SAMPLE = auto()
-    """A trainer generated it, and saved it among the training data."""
+    """A trainer generated it, and saved it among the training data. `duplicates.csv` gives such a file the code `other`."""
     BRIDGE = auto()
     """It shares footage or a scene with both sides."""
     PLACED_EARLIER = auto()
