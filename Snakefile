@@ -17,7 +17,9 @@ from vidmem._workflow.run.targets import (
     experiment_files,
     figure_files,
     files_of_both_papers,
+    kept_printed_tables,
     outlived_figures,
+    printed_tables,
     table_files,
     with_document,
 )
@@ -78,19 +80,21 @@ rule all:
         table_files(audit),
         figure_files(this_run),
         outlived_figures(this_run),
-        collect("results/{run}/clips/{model}.csv", run=audit.run, model=audit.models),
-        collect("results/{run}/clips/{model}-{rank}.mp4", run=audit.run, model=audit.models, rank=CLIP_RANKS),
+        kept_printed_tables(audit),
+        audit.each(paths.CLIP_INDEX, model=audit.models),
+        audit.each(paths.PLAYABLE_CLIP, model=audit.models, rank=CLIP_RANKS),
         audit.indexes,
-        of_whole("content.txt") or existing([f"{audit.root}/content.txt"]),
+        of_whole(paths.CONTENT, ending="txt") or existing(audit.each(paths.CONTENT, ending="txt")),
         CHECKPOINT_TABLE,
-        f"{audit.root}/verdict.json",
-        f"{audit.root}/report.html",
+        audit.path(paths.VERDICT),
+        audit.path(paths.REPORT),
         hooks.trigger_of_audit,
 
 
 rule paper:
     input:
         with_document(audit, files_of_both_papers(audit)),
+        kept_printed_tables(audit, "inversion"),  # the job of InvMM's exhibits makes these tables, too
         hooks.trigger_if_needed,
 
 
@@ -98,6 +102,7 @@ rule tables:
     input:
         with_document(audit, default_paper_files(this_run)),
         table_files(audit),
+        printed_tables(audit),
         hooks.trigger_if_needed,
 
 
@@ -106,6 +111,7 @@ rule figures:
         with_document(audit, default_paper_files(this_run)),
         figure_files(this_run),
         outlived_figures(this_run),
+        kept_printed_tables(audit),
         hooks.trigger_if_needed,
 
 
@@ -114,32 +120,33 @@ rule inversion:
         with_document(audit, experiment_files(audit)),
         table_files(audit, "inversion"),
         figure_files(this_run, "inversion"),
+        kept_printed_tables(audit, "inversion"),
         hooks.trigger_if_needed,
 
 
 rule content:
     input:
-        f"{audit.root}/content.txt",
+        audit.path(paths.CONTENT, ending="txt"),
         hooks.trigger_if_needed,
 
 
 rule literature:
     input:
-        multiext(f"{audit.root}/literature", ".txt", ".csv", ".md", ".tex"),
+        audit.each(paths.LITERATURE, ending=["txt", "csv", "md", "tex"]),
         hooks.trigger_if_needed,
 
 
 rule duplicates:
     input:
-        multiext(f"{audit.root}/duplicates", ".json", ".html"),
-        collect("results/{run}/{list}.txt", run=audit.run, list=["keep", "keep-all", "delete"]),
+        audit.each(paths.DUPLICATES, ending=["json", "html"]),
+        FILE_LISTS,
         hooks.trigger_if_needed,
 
 
 rule fetch:
     input:
         [weights_of(name) for name in audit.all_weights],
-        collect("results/{run}/models/{model}.json", run=audit.run, model=[*audit.prompted, *audit.inversions]),
+        audit.each(paths.MODEL_RECORD, model=[*audit.prompted, *audit.inversions]),
         [record for name in config["corpora"] for record in audit.fetched_sources(name)],
 
 

@@ -55,7 +55,7 @@ def checked_verdict(run: str, counts: dict[str, int]) -> dict:
     """The models of a finished audit, after a check of its page, its weights, and the number of clips of each set."""
     root = Path("results", run)
     for name, count in counts.items():
-        clips = pd.concat(map(pd.read_parquet, root.glob(f"data/{name}/*.clips.parquet")))
+        clips = pd.concat(map(pd.read_parquet, root.glob(f"work/data/{name}/*.clips.parquet")))
         expect(f"the statuses of {name}", clips["status"].value_counts().to_dict(), {"ok": count})
     expect("a page", (root / "report.html").is_file(), True)
     verdict = json.loads((root / "verdict.json").read_text(encoding="utf-8"))

@@ -229,9 +229,10 @@ def replayed(audits: list[str], metric: str) -> pd.Series:
     found = []
     for audit in audits:
         results, name = audit.rsplit(":", 1)
-        clips = load_tables(sorted(Path(results).glob(f"data/generated-{name}/*.clips.parquet")))
+        clips = load_tables(sorted(Path(results).glob(f"work/data/generated-{name}/*.clips.parquet")))
         scores, prompts = (
-            load_table(Path(results) / place) for place in (f"scores/generated-{name}.parquet", f"prompts/{name}.parquet")
+            load_table(Path(results) / place)
+            for place in (f"work/scores/generated-{name}.parquet", f"work/prompts/{name}.parquet")
         )
         verdicts = prompt_verdicts(clips, scores, metric, "any").set_index("prompt_id")
         known = verdicts[(verdicts["n_ok"] > 0) & verdicts["defined"]]["flagged"].astype(bool)

@@ -1,6 +1,6 @@
 """One row for each prompt of a reference model: what the guard reads of its generation, and whether the sample is a copy.
 
-    python benchmarks/detection_prompts.py prompts-first.csv results/detection-study/data/corpus-first --steps 5
+    python benchmarks/detection_prompts.py prompts-first.csv results/detection-study/work/data/corpus-first --steps 5
 
 Every prompt is generated once. The scores come from the first two steps of that same generation. The column gsscd has the
 sample's highest similarity to a training item. A run that was interrupted goes on. detection_joint.py reads the table.

@@ -50,11 +50,11 @@ class Study:
         keys = {key: model[key] for key in GENERATION_KEYS} | {"path": str(ROOT / model["path"])}
         self.adapter = adapter_of(keys, model, self.config["seed"], "cpu")
         self.describe = Describer(self.config["descriptors"]["preset"], weights, torch.get_num_threads())
-        self.frames = Frames.listed([str(results / f"data/{CORPUS}/shards-frames.json")])
-        self.corpus = listed_features(str(results / f"data/{CORPUS}/shards-content.json"), "content")
-        pairs = load_table(results / f"pairs/generated-{MODEL}.parquet")
+        self.frames = Frames.listed([str(results / f"work/data/{CORPUS}/shards-frames.json")])
+        self.corpus = listed_features(str(results / f"work/data/{CORPUS}/shards-content.json"), "content")
+        pairs = load_table(results / f"work/pairs/generated-{MODEL}.parquet")
         pairs = pairs[pairs["pair"] == MATCHED].dropna(subset="gsscd").set_index("clip_id")
-        requests = requests_of(load_table(results / f"prompts/{MODEL}.parquet"), model["samples"])
+        requests = requests_of(load_table(results / f"work/prompts/{MODEL}.parquet"), model["samples"])
         self.requests = [request for request in requests if clip_id_of(request) in pairs.index]
         self.pairs = pairs.loc[list(map(clip_id_of, self.requests))]
         self.memorized = (self.pairs["gsscd"] > THRESHOLDS["content"]).to_numpy()

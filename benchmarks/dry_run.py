@@ -3,7 +3,7 @@
     python benchmarks/dry_run.py [--config config.yaml] [--shards 1000] [--limit 900] [--targets FILE ...]
 
 Prints a line for each: shards, jobs, seconds, processor seconds; and the ratio. Nothing of the plan is run. With
-the target data/corpus-default/shards-content.json it is the plan of a corpus alone. As a floor, a
+the target work/data/corpus-default/shards-content.json it is the plan of a corpus alone. As a floor, a
 workflow of as many jobs of one input and one output each is planned, too: below it no rules can come.
 """
 

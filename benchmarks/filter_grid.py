@@ -36,7 +36,7 @@ def load_flows(folder: Path, corpus: str):
     """Clip ids, fields and motion features of the corpus and its controls, as one."""
     ids, counts, fields, rows = [], [], [], []
     for name in (f"corpus-{corpus}", f"controls-{corpus}"):
-        stems = sorted(str(path)[: -len(".flows.npy")] for path in (folder / "data" / name).glob("*.flows.npy"))
+        stems = sorted(str(path)[: -len(".flows.npy")] for path in (folder / "work/data" / name).glob("*.flows.npy"))
         features = load_features(
             *([f"{stem}.{kind}" for stem in stems] for kind in ("clips.parquet", "flows.npy", "flows.parquet"))
         )
@@ -49,7 +49,7 @@ def load_flows(folder: Path, corpus: str):
 
 
 def main(folder: Path, corpus: str, k: int, threshold: float) -> None:
-    pairs = load_table(folder / f"scores/validation-{corpus}.parquet")
+    pairs = load_table(folder / f"work/scores/validation-{corpus}.parquet")
     pairs = pairs[(pairs["metric"] == "ofs_k") & (pairs["filter"] == "none")].drop_duplicates(["control", "first", "second"])
     answers = expected_answers("ofs_k")
     ids, counts, fields, features = load_flows(folder, corpus)

@@ -108,7 +108,7 @@ def audit(sizes: dict, device: str) -> Measured:
     joined = scores[device].join(scores["cpu"], rsuffix="_cpu", how="outer")
     apart = (joined["value"] - joined["value_cpu"]).abs()
     return {
-        "scores": len(joined),
+        "work/scores": len(joined),
         "scores of one side only": int((joined["value"].isna() != joined["value_cpu"].isna()).sum()),
         "largest difference of a score (goal 0.01)": round(float(apart.max()), 5),
         "verdicts that differ (goal 0)": int((joined["verdict"] != joined["verdict_cpu"]).sum()),
@@ -127,7 +127,9 @@ def audited(kind: str) -> pd.DataFrame:
         ended = subprocess.run([*command, "--config", "cache={use: false}"], cwd=ROOT, capture_output=True, text=True)
     if ended.returncode:
         raise VidmemError("a finished smoke audit", ended.stderr[-2000:], kind)
-    tables = [pd.read_parquet(path) for path in sorted((ROOT / "results" / own["run"] / "scores").glob("generated-*.parquet"))]
+    tables = [
+        pd.read_parquet(path) for path in sorted((ROOT / "results" / own["run"] / "work/scores").glob("generated-*.parquet"))
+    ]
     return pd.concat(tables).set_index(["clip_id", "metric"])[["value", "verdict"]]
 
 

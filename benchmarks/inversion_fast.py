@@ -2,7 +2,7 @@
 
     python benchmarks/inversion_fast.py frames.json sscd.onnx rows.jsonl [--half 1] [--seeds 2 3] [--loop 8]
 
-`frames.json` is the list of the default corpus' frames (results/default/data/corpus-default/shards-frames.json), the model
+`frames.json` is the list of the default corpus' frames (results/default/work/data/corpus-default/shards-frames.json), the model
 is the reference model of images. Images of each number of copies stand in the order of a hash. Those at even places
 (`--half 0`) chose the parameters of `fast`, those at odd places measure it. Each image is inverted with `small`, which
 gives the answers of the published loop, and with `fast`. Rows are kept in a file, from which a killed run goes on.

@@ -66,8 +66,8 @@ def measure_crops(given: argparse.Namespace, clones: dict[str, Path]) -> None:
             work = given.work.resolve() / f"{name}-{count}"
             save_crops(given.photograph, given.others, count, work)
             audit(work, clone, "--config", "descriptors={preset: sscd-160}")
-            jobs = {path: pd.read_table(path)["s"].item() for path in (work / RESULTS / "benchmarks").rglob("*.tsv")}
-            seconds.append(jobs[work / RESULTS / "benchmarks/show_memorization.tsv"])
+            jobs = {path: pd.read_table(path)["s"].item() for path in (work / RESULTS / "work/benchmarks").rglob("*.tsv")}
+            seconds.append(jobs[work / RESULTS / "work/benchmarks/show_memorization.tsv"])
             print(f"{name}, {count} crops: show_memorization {seconds[-1]:.1f} s of {sum(jobs.values()):.0f} s", flush=True)
         print(f"{name}: it grows {seconds[1] / seconds[0]:.1f}-fold")
 

@@ -49,7 +49,7 @@ def main(folder: Path, corpus: str, grids: list[int]) -> None:
     schema = load_schema(ROOT / "rules/schemas/config.schema.yaml")
     config = complete_config(yaml.safe_load((ROOT / "config.yaml").read_text()), schema)
     rule, full = MotionRule.of(config["motion"]), config["flow"]["grid"]
-    places = sorted(path for path in (folder / "data").iterdir() if list(path.glob("*.flows.npy")))
+    places = sorted(path for path in (folder / "work/data").iterdir() if list(path.glob("*.flows.npy")))
     sets = [flows_of(path) for path in places]
     references = sets[[path.name for path in places].index(f"corpus-{corpus}")]
     theirs, names = reference_clips(references), [query_clips(one.clips) for one in sets]

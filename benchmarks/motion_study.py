@@ -14,14 +14,14 @@ import pandas as pd
 
 def prompt_rows(root: Path, content: str, motion: str) -> pd.DataFrame:
     """For every prompt: what its clips share, its best scores, and whether some sample is flagged by the two metrics."""
-    clips = pd.concat(map(pd.read_parquet, root.glob("data/corpus-shapes/*.clips.parquet"))).set_index("clip_id")
+    clips = pd.concat(map(pd.read_parquet, root.glob("work/data/corpus-shapes/*.clips.parquet"))).set_index("clip_id")
     clips[["motion", "look"]] = [json.loads(text)["file"].split("+") for text in clips["provenance"]]
     counts = clips.groupby("caption")[["motion", "look"]].transform("nunique")
     shares = (
         counts.eq(1).idxmax(axis=1).where(counts.eq(1).any(axis=1), "nothing").mask(clips["split"] == "heldout", "held out")
     )
-    targets = pd.read_parquet(root / "prompts/reference-motion.parquet").set_index("prompt_id")["target"]
-    scores = pd.read_parquet(root / "scores/generated-reference-motion.parquet")
+    targets = pd.read_parquet(root / "work/prompts/reference-motion.parquet").set_index("prompt_id")["target"]
+    scores = pd.read_parquet(root / "work/scores/generated-reference-motion.parquet")
     scores["own"] = scores["match"].map(clips["motion"]) == scores["prompt_id"].map(targets).map(clips["motion"])
     looks, moves = (scores[scores["metric"] == metric].set_index("prompt_id") for metric in (content, motion))
     found = {

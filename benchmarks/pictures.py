@@ -50,8 +50,8 @@ def write_pictures(data: Path, folder: Path, size: int) -> Path:
 def seconds_by_rule(run: Path) -> dict[str, float]:
     """Seconds of all jobs of each rule."""
     found: dict[str, float] = {}
-    for path in (run / "benchmarks").rglob("*.tsv"):
-        rule = path.relative_to(run / "benchmarks").parts[0].removesuffix(".tsv")
+    for path in (run / "work/benchmarks").rglob("*.tsv"):
+        rule = path.relative_to(run / "work/benchmarks").parts[0].removesuffix(".tsv")
         found[rule] = found.get(rule, 0.0) + float(pd.read_table(path)["s"].iloc[0])
     return found
 

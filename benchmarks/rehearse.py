@@ -32,7 +32,7 @@ def rehearse(run: Run, home: Path, again: Sequence[str] = ()) -> None:
     """Run the jobs of a run that are due. In a finished run, repeat those of the rules `again`, and no others."""
     folder = prepare(run, home)
     finished = folder / "finished"
-    listed = [str(RESULTS / f"prompts/{LISTED_MODEL}.parquet"), "--configfile", "listed.yaml"]
+    listed = [str(RESULTS / f"work/prompts/{LISTED_MODEL}.parquet"), "--configfile", "listed.yaml"]
     if not finished.exists():
         snakemake(folder, "--keep-going")
         snakemake(folder, *listed, "--allowed-rules", "list_prompts")

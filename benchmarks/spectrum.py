@@ -1,6 +1,6 @@
 """Fit the spectrum of benchmarks/spectrum.json to the descriptors of a finished run.
 
-python benchmarks/spectrum.py results/default/data/corpus-default DESTINATION.json --about "what they are"
+python benchmarks/spectrum.py results/default/work/data/corpus-default DESTINATION.json --about "what they are"
 """
 
 from __future__ import annotations

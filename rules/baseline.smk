@@ -14,13 +14,13 @@ if has_first_pass(config):
 
 rule choose_excerpts:
     input:
-        corpus="results/{run}/data/corpus-{corpus}/shards-clips.json",
-        sources="results/{run}/data/corpus-{corpus}/sources.parquet",
+        corpus=audit.path(paths.SHARD_LIST, set="corpus-{corpus}", kind="clips"),
+        sources=audit.path(paths.SOURCES),
         samples=samples_of_corpus,
     output:
-        "results/{run}/data/corpus-{corpus}/excerpts.parquet",
+        audit.path(paths.EXCERPTS),
     log:
-        "results/{run}/logs/choose_excerpts/{corpus}.log",
+        log_of("choose_excerpts/{corpus}"),
     priority: FOR_CONTENT
     conda:
         "../envs/media.yaml"
@@ -36,18 +36,18 @@ rule choose_excerpts:
 
 rule search_negatives:
     input:
-        sources="results/{run}/data/corpus-{corpus}/sources.parquet",
-        excerpts="results/{run}/data/corpus-{corpus}/excerpts.parquet",
-        references="results/{run}/data/corpus-{corpus}/shards-content.json",
+        sources=audit.path(paths.SOURCES),
+        excerpts=audit.path(paths.EXCERPTS),
+        references=audit.path(paths.SHARD_LIST, set="corpus-{corpus}", kind="content"),
         weights=weights_of(audit.descriptor_weights),
     output:
-        negatives="results/{run}/negatives/{corpus}/{part}.parquet",
-        findings="results/{run}/verified/corpus-{corpus}/{part}.parquet",
-        held_out="results/{run}/matches/corpus-{corpus}/{part}.content.parquet",
+        negatives=audit.path(paths.NEGATIVES),
+        findings=audit.path(paths.VERIFIED, set="corpus-{corpus}"),
+        held_out=audit.path(paths.MATCHES, set="corpus-{corpus}", kind="content"),
     log:
-        "results/{run}/logs/search_negatives/{corpus}.{part}.log",
+        log_of("search_negatives/{corpus}.{part}"),
     benchmark:
-        "results/{run}/benchmarks/search_negatives/{corpus}.{part}.tsv"
+        benchmark_of("search_negatives/{corpus}.{part}")
     wildcard_constraints:
         corpus=one_of(audit.whole),
     priority: FOR_CONTENT
@@ -68,19 +68,19 @@ rule search_negatives:
 
 rule search_real_motion:
     input:
-        sources="results/{run}/data/corpus-{corpus}/sources.parquet",
-        excerpts="results/{run}/data/corpus-{corpus}/excerpts.parquet",
-        content="results/{run}/data/corpus-{corpus}/shards-content.json",
-        motion="results/{run}/data/corpus-{corpus}/shards-motion.json",
-        background="results/{run}/background/{corpus}.parquet",
-        scanned=lambda wildcards: scanned_motion(f"corpus-{wildcards.corpus}"),
-        partners=lambda wildcards: paired_motion(f"corpus-{wildcards.corpus}"),
+        sources=audit.path(paths.SOURCES),
+        excerpts=audit.path(paths.EXCERPTS),
+        content=audit.path(paths.SHARD_LIST, set="corpus-{corpus}", kind="content"),
+        motion=audit.path(paths.SHARD_LIST, set="corpus-{corpus}", kind="motion"),
+        background=audit.path(paths.BACKGROUND),
+        scanned=lambda wildcards: audit.scanned_motion(f"corpus-{wildcards.corpus}"),
+        partners=lambda wildcards: audit.paired_motion(f"corpus-{wildcards.corpus}"),
     output:
-        "results/{run}/negatives-motion/{corpus}/{part}.parquet",
+        audit.path(paths.MOTION_NEGATIVES),
     log:
-        "results/{run}/logs/search_real_motion/{corpus}.{part}.log",
+        log_of("search_real_motion/{corpus}.{part}"),
     benchmark:
-        "results/{run}/benchmarks/search_real_motion/{corpus}.{part}.tsv"
+        benchmark_of("search_real_motion/{corpus}.{part}")
     wildcard_constraints:
         corpus=one_of(audit.whole),
     priority: FOR_VERDICT

@@ -1,7 +1,7 @@
 """Calibration: thresholds for a stated false-positive rate, and thresholds in force.
 
 Takes: features of the corpora and of the controls.
-Makes: training sources; scores and thresholds of the calibration; thresholds in force (results/<run>/thresholds.json).
+Makes: training sources; scores and thresholds of the calibration; thresholds in force.
 """
 
 from vidmem._config.descriptors import has_sscd_scale
@@ -12,14 +12,14 @@ include: "inputs/calibrate.smk"
 
 rule find_sources:
     input:
-        references="results/{run}/data/corpus-{corpus}/shards-content.json",
-        frames="results/{run}/data/corpus-{corpus}/shards-frames.json",
+        references=audit.path(paths.SHARD_LIST, set="corpus-{corpus}", kind="content"),
+        frames=audit.path(paths.SHARD_LIST, set="corpus-{corpus}", kind="frames"),
     output:
-        "results/{run}/data/corpus-{corpus}/sources.parquet",
+        audit.path(paths.SOURCES),
     log:
-        "results/{run}/logs/find_sources/{corpus}.log",
+        log_of("find_sources/{corpus}"),
     benchmark:
-        "results/{run}/benchmarks/find_sources/{corpus}.tsv"
+        benchmark_of("find_sources/{corpus}")
     priority: FOR_CONTENT
     conda:
         "../envs/media.yaml"
@@ -40,28 +40,28 @@ rule find_sources:
 
 rule calibrate:
     input:
-        sources="results/{run}/data/corpus-{corpus}/sources.parquet",
-        corpus_content="results/{run}/data/corpus-{corpus}/shards-content.json",
-        corpus_motion="results/{run}/data/corpus-{corpus}/shards-motion.json",
-        controls_content="results/{run}/data/controls-{corpus}/shards-content.json",
-        controls_motion="results/{run}/data/controls-{corpus}/shards-motion.json",
+        sources=audit.path(paths.SOURCES),
+        corpus_content=audit.path(paths.SHARD_LIST, set="corpus-{corpus}", kind="content"),
+        corpus_motion=audit.path(paths.SHARD_LIST, set="corpus-{corpus}", kind="motion"),
+        controls_content=audit.path(paths.SHARD_LIST, set="controls-{corpus}", kind="content"),
+        controls_motion=audit.path(paths.SHARD_LIST, set="controls-{corpus}", kind="motion"),
         corpus_regions=region_lists("corpus"),
         controls_regions=region_lists("controls"),
-        findings=collect("results/{{run}}/verified/corpus-{{corpus}}/{part}.parquet", part=audit.sample_shards),
-        background="results/{run}/background/{corpus}.parquet",
-        frames=of_whole("data/controls-{corpus}/shards-frames.json"),
-        excerpts=of_whole("data/corpus-{corpus}/excerpts.parquet"),
-        negatives=of_whole(*(f"negatives/{{corpus}}/{part}.parquet" for part in audit.sample_shards)),
-        real_motion=of_whole(*(f"negatives-motion/{{corpus}}/{part}.parquet" for part in audit.sample_shards)),
+        findings=audit.each(paths.VERIFIED, set="corpus-{corpus}", part=audit.sample_shards),
+        background=audit.path(paths.BACKGROUND),
+        frames=of_whole(paths.SHARD_LIST, set="controls-{corpus}", kind="frames"),
+        excerpts=of_whole(paths.EXCERPTS),
+        negatives=of_whole(paths.NEGATIVES, part=audit.sample_shards),
+        real_motion=of_whole(paths.MOTION_NEGATIVES, part=audit.sample_shards),
         of_controls=searched_controls,
         weights=WHOLE_WEIGHTS,
     output:
-        scores="results/{run}/scores/calibration-{corpus}.parquet",
-        thresholds="results/{run}/scores/thresholds-{corpus}.json",
+        scores=audit.path(paths.CALIBRATION_SCORES),
+        thresholds=audit.path(paths.CALIBRATED_THRESHOLDS),
     log:
-        of_rule("logs", "calibrate", "calibrate_videos", "{corpus}.log"),
+        log_of(f"{CALIBRATION_RULE}/{{corpus}}"),
     benchmark:
-        of_rule("benchmarks", "calibrate", "calibrate_videos", "{corpus}.tsv")
+        benchmark_of(f"{CALIBRATION_RULE}/{{corpus}}")
     wildcard_constraints:
         corpus=one_of([] if audit.whole else config["corpora"]),
     priority: FOR_VERDICT
@@ -92,11 +92,11 @@ use rule calibrate as calibrate_videos with:
 rule write_thresholds:
     input:
         # Stated thresholds do not wait for the calibration.
-        calibrated=[f"{audit.root}/scores/thresholds-{corpus}.json" for corpus in audit.audited if audit.is_calibrated()],
+        calibrated=audit.each(paths.CALIBRATED_THRESHOLDS, corpus=audit.audited if audit.is_calibrated() else []),
     output:
-        "results/{run}/thresholds.json",
+        audit.path(paths.THRESHOLDS),
     log:
-        "results/{run}/logs/write_thresholds.log",
+        log_of("write_thresholds"),
     priority: FOR_VERDICT
     conda:
         "../envs/media.yaml"

@@ -7,13 +7,13 @@ Makes: the set controls-<corpus> (edits, content twins, motion twins, camera mov
 
 rule make_controls:
     input:
-        frames="results/{run}/data/corpus-{corpus}/shards-frames.json",
-        motion="results/{run}/data/corpus-{corpus}/shards-motion.json",
+        frames=audit.path(paths.SHARD_LIST, set="corpus-{corpus}", kind="frames"),
+        motion=audit.path(paths.SHARD_LIST, set="corpus-{corpus}", kind="motion"),
     output:
-        frames="results/{run}/data/controls-{corpus}/{shard}.frames.npy",
-        clips="results/{run}/data/controls-{corpus}/{shard}.clips.parquet",
+        frames=audit.path(paths.FRAMES, set="controls-{corpus}"),
+        clips=audit.path(paths.CLIP_TABLE, set="controls-{corpus}"),
     log:
-        "results/{run}/logs/make_controls/{corpus}.{shard}.log",
+        log_of("make_controls/{corpus}.{shard}"),
     priority: FOR_VERDICT
     conda:
         "../envs/media.yaml"

@@ -9,12 +9,12 @@ rule read_corpus:
     input:
         corpus_records,
     output:
-        frames="results/{run}/data/corpus-{corpus}/{shard}.frames.npy",
-        clips="results/{run}/data/corpus-{corpus}/{shard}.clips.parquet",
+        frames=audit.path(paths.FRAMES, set="corpus-{corpus}"),
+        clips=audit.path(paths.CLIP_TABLE, set="corpus-{corpus}"),
     log:
-        "results/{run}/logs/read_corpus/{corpus}.{shard}.log",
+        log_of("read_corpus/{corpus}.{shard}"),
     benchmark:
-        "results/{run}/benchmarks/read_corpus/{corpus}.{shard}.tsv"
+        benchmark_of("read_corpus/{corpus}.{shard}")
     wildcard_constraints:
         corpus=one_of(name for name in config["corpora"] if name not in audit.streamed),
     priority: FOR_CONTENT
@@ -35,9 +35,9 @@ rule list_shards:
     input:
         unpack(shards_to_list),
     output:
-        "results/{run}/data/{set}/shards-{kind}.json",
+        audit.path(paths.SHARD_LIST),
     log:
-        "results/{run}/logs/list_shards/{set}.{kind}.log",
+        log_of("list_shards/{set}.{kind}"),
     wildcard_constraints:
         kind=one_of(LISTED_SHARDS),
     priority: by_set(FOR_CONTENT)
@@ -56,7 +56,7 @@ rule part:
     input:
         [record for name in audit.read for record in audit.fetched_sources(name)],
     log:
-        f"{audit.root}/logs/part.log",
+        log_of("part"),
     localrule: True
     conda:
         "../envs/media.yaml"

@@ -15,9 +15,9 @@ rule list_negatives:
         listed=ancient(user_inputs(audit.negative_files)),
         prompts=prompts_with_frames,
     output:
-        "results/{run}/prompts/{model}.negatives.parquet",
+        audit.path(paths.NEGATIVE_PROMPTS),
     log:
-        "results/{run}/logs/list_negatives/{model}.log",
+        log_of("list_negatives/{model}"),
     wildcard_constraints:
         model=one_of(audit.guided),
     priority: FOR_VERDICT
@@ -36,16 +36,16 @@ rule list_negatives:
 
 rule probe_guidance:
     input:
-        prompts="results/{run}/prompts/{model}.parquet",
-        negatives="results/{run}/prompts/{model}.negatives.parquet",
-        model="results/{run}/models/{model}.json",
+        prompts=audit.path(paths.PROMPTS),
+        negatives=audit.path(paths.NEGATIVE_PROMPTS),
+        model=audit.path(paths.MODEL_RECORD),
         corpus=given_frames,
     output:
-        "results/{run}/data/generated-{model}/{shard}.probe.parquet",
+        audit.path(paths.PROBES, set="generated-{model}"),
     log:
-        "results/{run}/logs/probe_guidance/{model}.{shard}.log",
+        log_of("probe_guidance/{model}.{shard}"),
     benchmark:
-        "results/{run}/benchmarks/probe_guidance/{model}.{shard}.tsv"
+        benchmark_of("probe_guidance/{model}.{shard}")
     wildcard_constraints:
         model=one_of(audit.guided),
     priority: FOR_VERDICT
@@ -68,14 +68,14 @@ rule probe_guidance:
 
 rule fit_detectors:
     input:
-        prompts="results/{run}/prompts/{model}.parquet",
-        negatives="results/{run}/prompts/{model}.negatives.parquet",
-        probes=collect("results/{{run}}/data/generated-{{model}}/{shard}.probe.parquet", shard=audit.sample_shards),
+        prompts=audit.path(paths.PROMPTS),
+        negatives=audit.path(paths.NEGATIVE_PROMPTS),
+        probes=audit.each(paths.PROBES, set="generated-{model}", shard=audit.sample_shards),
     output:
-        detectors="results/{run}/detection/{model}.json",
-        one_step="results/{run}/detection/{model}.one_step.parquet",
+        detectors=audit.path(paths.DETECTORS),
+        one_step=audit.path(paths.ONE_STEP_SCORES),
     log:
-        "results/{run}/logs/fit_detectors/{model}.log",
+        log_of("fit_detectors/{model}"),
     wildcard_constraints:
         model=one_of(audit.guided),
     priority: FOR_PAGE

@@ -13,9 +13,9 @@ rule certify_duplicates:
         references=ITS_FEATURES,
         index=ITS_INDEX,
     output:
-        "results/{run}/duplicates/recall.json",
+        audit.path(paths.DUPLICATE_RECALL),
     log:
-        "results/{run}/logs/certify_duplicates.log",
+        log_of("certify_duplicates"),
     conda:
         SEARCH_ENVIRONMENT
     threads: threads_of("certify_duplicates", share_of_cores(1))
@@ -38,11 +38,11 @@ rule search_duplicates:
         recall=ITS_RECALL,
         weights=WHOLE_WEIGHTS,
     output:
-        "results/{run}/duplicates/{part}.parquet",
+        audit.path(paths.DUPLICATE_PART),
     log:
-        "results/{run}/logs/search_duplicates/{part}.log",
+        log_of("search_duplicates/{part}"),
     benchmark:
-        "results/{run}/benchmarks/search_duplicates/{part}.tsv"
+        benchmark_of("search_duplicates/{part}")
     conda:
         SEARCH_ENVIRONMENT
     resources:
@@ -59,19 +59,17 @@ rule search_duplicates:
 rule write_duplicates:
     input:
         references=ITS_FEATURES,
-        pairs=collect("results/{{run}}/duplicates/{part}.parquet", part=audit.sample_shards),
+        pairs=audit.each(paths.DUPLICATE_PART, part=audit.sample_shards),
         recall=ITS_RECALL,
         listed=ancient(user_inputs(audit.label_files)),
     output:
-        multiext("results/{run}/duplicates", ".csv", ".json", ".txt", ".html"),
-        "results/{run}/pairs.csv",
-        "results/{run}/captions.csv",
-        "results/{run}/keep.txt",
-        "results/{run}/keep-all.txt",
-        "results/{run}/delete.txt",
-        "results/{run}/files.csv",
+        audit.each(paths.DUPLICATES, ending=["csv", "json", "txt", "html"]),
+        audit.path(paths.DUPLICATE_PAIRS),
+        audit.path(paths.DUPLICATE_CAPTIONS),
+        FILE_LISTS,
+        audit.path(paths.ALL_FILES),
     log:
-        "results/{run}/logs/write_duplicates.log",
+        log_of("write_duplicates"),
     conda:
         "../envs/search-cpu.yaml"
     resources:
@@ -87,11 +85,11 @@ rule write_duplicates:
 # The rule has no output: Snakemake would delete the folder of an earlier split before it adds to it.
 rule split:
     input:
-        multiext(f"{audit.root}/duplicates", ".csv", ".json"),
-        f"{audit.root}/pairs.csv",
+        audit.each(paths.DUPLICATES, ending=["csv", "json"]),
+        audit.path(paths.DUPLICATE_PAIRS),
         references=ITS_FEATURES,
     log:
-        f"{audit.root}/logs/split.log",
+        log_of("split"),
     localrule: True
     conda:
         "../envs/search-cpu.yaml"

@@ -1,7 +1,7 @@
 """Exhibits: the papers' tables and figures, our own, and playable clips.
 
 Takes: what earlier stages computed: scores, matches, features and frames of every set of clips, thresholds, probes, inversions.
-Makes: a job for each subject, such as memorization, with its tables and figures.
+Makes: a job for each subject, such as memorization, with its tables and figures. On request, the tables in Markdown and LaTeX.
 workflow_scripts/vidmem/_report/exhibits/catalogue.py says which subject makes which table and figure, and in which module.
 """
 
@@ -15,7 +15,7 @@ rule judge_detectors:
     output:
         **JUDGED_TABLES,
     log:
-        f"{audit.root}/logs/judge_detectors.log",
+        log_of("judge_detectors"),
     priority: FOR_VERDICT
     conda:
         "../envs/media.yaml"
@@ -38,10 +38,11 @@ for subject, files in FILES.items():
             listed=ancient(user_inputs(audit.label_files if "labels" in SECTIONS.get(subject, []) else [])),
         output:
             exhibits_of(subject),
+            audit.path(paths.TABLE_TEXTS, subject=subject),
         log:
-            f"{audit.root}/logs/show_{subject}.log",
+            log_of(f"show_{subject}"),
         benchmark:
-            f"{audit.root}/benchmarks/show_{subject}.tsv"
+            benchmark_of(f"show_{subject}")
         priority: 0 if subject in ("prompts", "validation", "labels", "regions", "paper") else FOR_PAGE
         conda:
             TORCH_ENVIRONMENT if subject == "inversion" else "../envs/media.yaml"
@@ -57,12 +58,30 @@ for subject, files in FILES.items():
             "../workflow_scripts/exhibits/make_exhibits.py"
 
 
+rule print_table:
+    input:
+        lambda wildcards: audit.path(paths.TABLE_TEXTS, subject=exhibits.TABLES[wildcards.name].subject),
+    output:
+        audit.each(paths.PRINTED_TABLE, ending=exhibits.PRINTED_ENDINGS),
+    log:
+        log_of("print_table/{name}"),
+    wildcard_constraints:
+        name=one_of(exhibits.PRINTED_TABLES),
+    localrule: True
+    conda:
+        "../envs/media.yaml"
+    params:
+        code=digest_of("print_table"),
+    script:
+        "../workflow_scripts/exhibits/print_table.py"
+
+
 # It takes no table, because a target may make those of only one paper.
 rule write_document:
     output:
-        f"{audit.root}/paper/paper.tex",
+        audit.path(paths.PAPER_DOCUMENT),
     log:
-        f"{audit.root}/logs/write_document.log",
+        log_of("write_document"),
     localrule: True
     conda:
         "../envs/media.yaml"
@@ -77,10 +96,10 @@ rule save_clips:
     input:
         clip_files,
     output:
-        "results/{run}/clips/{model}.csv",
+        audit.path(paths.CLIP_INDEX),
         [
             report(
-                f"results/{{run}}/clips/{{model}}-{rank}.mp4",
+                audit.path(paths.PLAYABLE_CLIP, rank=rank),
                 caption="report/clip.rst",
                 category="Clips",
                 subcategory="{model}",
@@ -89,7 +108,7 @@ rule save_clips:
             for rank in CLIP_RANKS
         ],
     log:
-        "results/{run}/logs/save_clips/{model}.log",
+        log_of("save_clips/{model}"),
     conda:
         "../envs/media.yaml"
     resources:
@@ -103,17 +122,17 @@ rule save_clips:
 
 rule explain_figure:
     output:
-        "results/{run}/figures/{figure}.png",
+        audit.path(paths.FIGURE),
     log:
-        "results/{run}/logs/explain_figure/{figure}.log",
+        log_of("explain_figure/{name}"),
     wildcard_constraints:
-        figure=one_of(EMPTY_FIGURES),
+        name=one_of(EMPTY_FIGURES),
     conda:
         "../envs/media.yaml"
     resources:
         **resources_of("explain_figure"),
     params:
-        reason=lookup("{figure}", within=EMPTY_FIGURES),
+        reason=lookup("{name}", within=EMPTY_FIGURES),
         code=digest_of("explain_figure"),
     script:
         "../workflow_scripts/exhibits/explain_figure.py"

@@ -16,15 +16,15 @@ FEATURE_ENVIRONMENT = TORCH_ENVIRONMENT if audit.descriptor_gpus or audit.flow_w
 rule describe_frames:
     input:
         frames=frames_of_shard,
-        clips="results/{run}/data/{set}/{shard}.clips.parquet",
+        clips=audit.path(paths.CLIP_TABLE),
         weights=weights_of(audit.descriptor_weights),
     output:
-        descriptors="results/{run}/data/{set}/{shard}.descriptors.npy",
-        rows="results/{run}/data/{set}/{shard}.descriptors.parquet",
+        descriptors=audit.path(paths.DESCRIPTORS),
+        rows=audit.path(paths.DESCRIPTOR_ROWS),
     log:
-        "results/{run}/logs/describe_frames/{set}.{shard}.log",
+        log_of("describe_frames/{set}.{shard}"),
     benchmark:
-        "results/{run}/benchmarks/describe_frames/{set}.{shard}.tsv"
+        benchmark_of("describe_frames/{set}.{shard}")
     wildcard_constraints:
         set=none_of(audit.unstored),
     priority: by_set(FOR_CONTENT)
@@ -43,11 +43,11 @@ rule describe_frames:
 
 rule choose_negatives:
     input:
-        "results/{run}/data/corpus-{corpus}/sources.parquet",
+        audit.path(paths.SOURCES),
     output:
-        "results/{run}/data/corpus-{corpus}/negatives.json",
+        audit.path(paths.REGION_NEGATIVES),
     log:
-        "results/{run}/logs/choose_negatives/{corpus}.log",
+        log_of("choose_negatives/{corpus}"),
     priority: FOR_VERDICT
     conda:
         "../envs/media.yaml"
@@ -64,16 +64,16 @@ rule choose_negatives:
 rule describe_regions:
     input:
         frames=stored_frames,
-        clips="results/{run}/data/{set}/{shard}.clips.parquet",
+        clips=audit.path(paths.CLIP_TABLE),
         negatives=chosen_negatives,
         weights=weights_of(audit.descriptor_weights),
     output:
-        regions="results/{run}/data/{set}/{shard}.regions.npy",
-        rows="results/{run}/data/{set}/{shard}.regions.parquet",
+        regions=audit.path(paths.REGIONS),
+        rows=audit.path(paths.REGION_ROWS),
     log:
-        "results/{run}/logs/describe_regions/{set}.{shard}.log",
+        log_of("describe_regions/{set}.{shard}"),
     benchmark:
-        "results/{run}/benchmarks/describe_regions/{set}.{shard}.tsv"
+        benchmark_of("describe_regions/{set}.{shard}")
     priority: by_set(FOR_VERDICT)
     conda:
         DESCRIPTOR_ENVIRONMENT
@@ -93,17 +93,17 @@ rule describe_regions:
 rule compute_flow:
     input:
         frames=frames_of_shard,
-        clips=lambda wildcards: clip_table_of(f"{audit.root}/data/{wildcards.set}/{wildcards.shard}"),
+        clips=lambda wildcards: audit.clip_table(wildcards.set, wildcards.shard),
         flow_weights=[weights_of(name) for name in audit.flow_weights],
         after=ancient(content_first) if can_order_jobs(this_run) else content_first,
     output:
-        flows="results/{run}/data/{set}/{shard}.flows.npy",
-        pooled=windows_or_whole("results/{run}/data/{set}/{shard}.pooled.npy", []),
-        pairs="results/{run}/data/{set}/{shard}.flows.parquet",
+        flows=audit.path(paths.FLOWS),
+        pooled=windows_or_whole(audit.path(paths.POOLED_FLOWS), []),
+        pairs=audit.path(paths.FLOW_ROWS),
     log:
-        of_rule("logs", "compute_flow", "flow_videos", "{set}.{shard}.log"),
+        log_of(f"{FLOW_RULE}/{{set}}.{{shard}}"),
     benchmark:
-        of_rule("benchmarks", "compute_flow", "flow_videos", "{set}.{shard}.tsv")
+        benchmark_of(f"{FLOW_RULE}/{{set}}.{{shard}}")
     wildcard_constraints:
         set=one_of([]) if audit.whole else none_of(audit.unstored),
     priority: by_set(FOR_VERDICT)
@@ -130,12 +130,12 @@ use rule compute_flow as flow_videos with:
 
 rule fit_background:
     input:
-        references="results/{run}/data/corpus-{corpus}/shards-motion.json",
+        references=audit.path(paths.SHARD_LIST, set="corpus-{corpus}", kind="motion"),
         other=ancient(user_inputs(audit.background_files)),
     output:
-        "results/{run}/background/{corpus}.parquet",
+        audit.path(paths.BACKGROUND),
     log:
-        "results/{run}/logs/fit_background/{corpus}.log",
+        log_of("fit_background/{corpus}"),
     priority: FOR_VERDICT
     conda:
         "../envs/media.yaml"
@@ -157,16 +157,16 @@ rule read_features:
         weights=weights_of(audit.descriptor_weights),
         flow_weights=[weights_of(name) for name in audit.flow_weights],
     output:
-        clips="results/{run}/data/corpus-{corpus}/{shard}.clips.parquet",
-        descriptors="results/{run}/data/corpus-{corpus}/{shard}.descriptors.npy",
-        rows="results/{run}/data/corpus-{corpus}/{shard}.descriptors.parquet",
-        flows="results/{run}/data/corpus-{corpus}/{shard}.flows.npy",
-        pooled="results/{run}/data/corpus-{corpus}/{shard}.pooled.npy",
-        pairs="results/{run}/data/corpus-{corpus}/{shard}.flows.parquet",
+        clips=audit.path(paths.CLIP_TABLE, set="corpus-{corpus}"),
+        descriptors=audit.path(paths.DESCRIPTORS, set="corpus-{corpus}"),
+        rows=audit.path(paths.DESCRIPTOR_ROWS, set="corpus-{corpus}"),
+        flows=audit.path(paths.FLOWS, set="corpus-{corpus}"),
+        pooled=audit.path(paths.POOLED_FLOWS, set="corpus-{corpus}"),
+        pairs=audit.path(paths.FLOW_ROWS, set="corpus-{corpus}"),
     log:
-        "results/{run}/logs/read_features/{corpus}.{shard}.log",
+        log_of("read_features/{corpus}.{shard}"),
     benchmark:
-        "results/{run}/benchmarks/read_features/{corpus}.{shard}.tsv"
+        benchmark_of("read_features/{corpus}.{shard}")
     wildcard_constraints:
         corpus=one_of(name for name in audit.streamed if name not in audit.whole),
     priority: FOR_CONTENT
@@ -193,13 +193,13 @@ rule read_videos:
         corpus_records,
         weights=weights_of(audit.descriptor_weights),
     output:
-        clips="results/{run}/data/corpus-{corpus}/{shard}.clips.parquet",
-        descriptors="results/{run}/data/corpus-{corpus}/{shard}.descriptors.npy",
-        rows="results/{run}/data/corpus-{corpus}/{shard}.descriptors.parquet",
+        clips=audit.path(paths.CLIP_TABLE, set="corpus-{corpus}"),
+        descriptors=audit.path(paths.DESCRIPTORS, set="corpus-{corpus}"),
+        rows=audit.path(paths.DESCRIPTOR_ROWS, set="corpus-{corpus}"),
     log:
-        "results/{run}/logs/read_videos/{corpus}.{shard}.log",
+        log_of("read_videos/{corpus}.{shard}"),
     benchmark:
-        "results/{run}/benchmarks/read_videos/{corpus}.{shard}.tsv"
+        benchmark_of("read_videos/{corpus}.{shard}")
     wildcard_constraints:
         corpus=one_of(audit.whole),
     priority: FOR_CONTENT

@@ -11,9 +11,9 @@ include: "inputs/fetch.smk"
 rule fetch_weights:
     output:
         # Not removed before the job: it may be the only copy of a file that the user named.
-        update("results/weights/{name}"),
+        update((paths.WEIGHTS / "{name}").as_posix()),
     log:
-        "results/weights/{name}.log",
+        (paths.WEIGHTS / "{name}.log").as_posix(),
     priority: FOR_CONTENT
     localrule: True
     conda:
@@ -27,10 +27,10 @@ rule fetch_weights:
 rule convert_model:
     output:
         # Not removed before the job: without the checkpoint, the job goes on from them.
-        update("results/{run}/converted/{conversion}/model_index.json"),
-        update("results/{run}/converted/{conversion}/conversion.json"),
+        update(audit.path(paths.CONVERTED_MODEL / "model_index.json")),
+        update(audit.path(paths.CONVERTED_MODEL / "conversion.json")),
     log:
-        "results/{run}/logs/convert_model/{conversion}.log",
+        log_of("convert_model/{conversion}"),
     wildcard_constraints:
         conversion=one_of(audit.conversions),
     priority: FOR_CONTENT
@@ -50,9 +50,9 @@ rule fetch_model:
     input:
         converted_files,
     output:
-        "results/{run}/models/{model}.json",
+        audit.path(paths.MODEL_RECORD),
     log:
-        "results/{run}/logs/fetch_model/{model}.log",
+        log_of("fetch_model/{model}"),
     wildcard_constraints:
         model=one_of([*audit.models, *audit.inversions]),
     priority: FOR_CONTENT
@@ -70,9 +70,9 @@ rule fetch_model:
 
 rule fetch_corpus:
     output:
-        "results/{run}/corpora/{corpus}.{source}.json",
+        audit.path(paths.CORPUS_RECORD),
     log:
-        "results/{run}/logs/fetch_corpus/{corpus}.{source}.log",
+        log_of("fetch_corpus/{corpus}.{source}"),
     wildcard_constraints:
         source="[a-z0-9-]+",
     priority: FOR_CONTENT

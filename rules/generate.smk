@@ -10,17 +10,17 @@ include: "inputs/generate.smk"
 
 rule generate_clips:
     input:
-        prompts="results/{run}/prompts/{model}.parquet",
-        model="results/{run}/models/{model}.json",
+        prompts=audit.path(paths.PROMPTS),
+        model=audit.path(paths.MODEL_RECORD),
         corpus=given_frames,
     output:
-        frames="results/{run}/data/generated-{model}/{shard}.frames.npy",
-        clips="results/{run}/data/generated-{model}/{shard}.clips.parquet",
-        guidance="results/{run}/data/generated-{model}/{shard}.guidance.parquet",
+        frames=audit.path(paths.FRAMES, set="generated-{model}"),
+        clips=audit.path(paths.CLIP_TABLE, set="generated-{model}"),
+        guidance=audit.path(paths.GUIDANCE, set="generated-{model}"),
     log:
-        "results/{run}/logs/generate_clips/{model}.{shard}.log",
+        log_of("generate_clips/{model}.{shard}"),
     benchmark:
-        "results/{run}/benchmarks/generate_clips/{model}.{shard}.tsv"
+        benchmark_of("generate_clips/{model}.{shard}")
     wildcard_constraints:
         model=one_of(audit.prompted),
     priority: FOR_CONTENT
@@ -45,15 +45,15 @@ rule read_generated:
         corpus=corpus_captions,
         weights=WHOLE_WEIGHTS,
     output:
-        frames=windows_or_whole("results/{run}/data/generated-{model}/{shard}.frames.npy", []),
-        clips="results/{run}/data/generated-{model}/{shard}.clips.parquet",
-        guidance="results/{run}/data/generated-{model}/{shard}.guidance.parquet",
-        descriptors=windows_or_whole([], "results/{run}/data/generated-{model}/{shard}.descriptors.npy"),
-        rows=windows_or_whole([], "results/{run}/data/generated-{model}/{shard}.descriptors.parquet"),
+        frames=windows_or_whole(audit.path(paths.FRAMES, set="generated-{model}"), []),
+        clips=audit.path(paths.CLIP_TABLE, set="generated-{model}"),
+        guidance=audit.path(paths.GUIDANCE, set="generated-{model}"),
+        descriptors=windows_or_whole([], audit.path(paths.DESCRIPTORS, set="generated-{model}")),
+        rows=windows_or_whole([], audit.path(paths.DESCRIPTOR_ROWS, set="generated-{model}")),
     log:
-        of_rule("logs", "read_generated", "read_samples", "{model}.{shard}.log"),
+        log_of(f"{SAMPLE_RULE}/{{model}}.{{shard}}"),
     benchmark:
-        of_rule("benchmarks", "read_generated", "read_samples", "{model}.{shard}.tsv")
+        benchmark_of(f"{SAMPLE_RULE}/{{model}}.{{shard}}")
     wildcard_constraints:
         model=one_of([] if audit.whole else audit.from_files),
     priority: FOR_CONTENT

@@ -10,14 +10,14 @@ include: "inputs/index.smk"
 
 rule train_index:
     input:
-        references="results/{run}/data/corpus-{corpus}/shards-{kind}.json",
+        references=audit.path(paths.SHARD_LIST, set="corpus-{corpus}"),
         background=background_of_index,
     output:
-        temp("results/{run}/index/{corpus}/{kind}.trained"),
+        temp(audit.path(paths.TRAINED_INDEX)),
     log:
-        "results/{run}/logs/train_index/{corpus}.{kind}.log",
+        log_of("train_index/{corpus}.{kind}"),
     benchmark:
-        "results/{run}/benchmarks/train_index/{corpus}.{kind}.tsv"
+        benchmark_of("train_index/{corpus}.{kind}")
     wildcard_constraints:
         kind="content|motion|regions",
     priority: INDEX_PRIORITY
@@ -37,13 +37,13 @@ rule train_index:
 
 rule fill_index:
     input:
-        trained="results/{run}/index/{corpus}/{kind}.trained",
-        references="results/{run}/data/corpus-{corpus}/shards-{kind}.json",
+        trained=audit.path(paths.TRAINED_INDEX),
+        references=audit.path(paths.SHARD_LIST, set="corpus-{corpus}"),
         background=background_of_index,
     output:
-        temp("results/{run}/index/{corpus}/{kind}.{part}.part"),
+        temp(audit.path(paths.INDEX_PART)),
     log:
-        "results/{run}/logs/fill_index/{corpus}.{kind}.{part}.log",
+        log_of("fill_index/{corpus}.{kind}.{part}"),
     wildcard_constraints:
         kind="content|motion|regions",
     priority: INDEX_PRIORITY
@@ -62,16 +62,16 @@ rule fill_index:
 
 rule merge_index:
     input:
-        references="results/{run}/data/corpus-{corpus}/shards-{kind}.json",
-        trained="results/{run}/index/{corpus}/{kind}.trained",
-        parts=collect("results/{{run}}/index/{{corpus}}/{{kind}}.{part}.part", part=audit.sample_shards),
+        references=audit.path(paths.SHARD_LIST, set="corpus-{corpus}"),
+        trained=audit.path(paths.TRAINED_INDEX),
+        parts=audit.each(paths.INDEX_PART, part=audit.sample_shards),
         background=background_of_index,
     output:
-        index="results/{run}/index/{corpus}/{kind}.faiss",
-        lists="results/{run}/index/{corpus}/{kind}.lists",
-        about="results/{run}/index/{corpus}/{kind}.json",
+        index=audit.path(paths.INDEX),
+        lists=audit.path(paths.INDEX_LISTS),
+        about=audit.path(paths.INDEX_RECORD),
     log:
-        "results/{run}/logs/merge_index/{corpus}.{kind}.log",
+        log_of("merge_index/{corpus}.{kind}"),
     wildcard_constraints:
         kind="content|motion|regions",
     priority: INDEX_PRIORITY
@@ -94,14 +94,14 @@ rule certify_index:
         references=compared_references,
         index=certified_index,
         lists=certified_lists,
-        thresholds="results/{run}/thresholds.json",
+        thresholds=audit.path(paths.THRESHOLDS),
         background=background_of_index,
     output:
-        "results/{run}/index/{corpus}/{kind}.certificate.json",
+        audit.path(paths.INDEX_CERTIFICATE),
     log:
-        "results/{run}/logs/certify_index/{corpus}.{kind}.log",
+        log_of("certify_index/{corpus}.{kind}"),
     benchmark:
-        "results/{run}/benchmarks/certify_index/{corpus}.{kind}.tsv"
+        benchmark_of("certify_index/{corpus}.{kind}")
     wildcard_constraints:
         kind="content|motion|regions",
     priority: INDEX_PRIORITY

@@ -10,15 +10,15 @@ from vidmem._config.audit import inversion_keys
 rule invert_images:
     input:
         corpus=inverted_frames,
-        model="results/{run}/models/{inversion}.json",
+        model=audit.path(paths.MODEL_RECORD, model="{inversion}"),
         weights=lambda wildcards: weights_of(audit.inverted_weights(wildcards.inversion)),
     output:
-        scores="results/{run}/inversion/{inversion}/{shard}.parquet",
-        noise="results/{run}/inversion/{inversion}/{shard}.safetensors",
+        scores=audit.path(paths.INVERSION_SCORES),
+        noise=audit.path(paths.INVERTED_NOISE),
     log:
-        "results/{run}/logs/invert_images/{inversion}.{shard}.log",
+        log_of("invert_images/{inversion}.{shard}"),
     benchmark:
-        "results/{run}/benchmarks/invert_images/{inversion}.{shard}.tsv"
+        benchmark_of("invert_images/{inversion}.{shard}")
     wildcard_constraints:
         inversion=one_of(audit.inversions),
     priority: FOR_PAGE - 1  # they fill the cores that other stages leave
@@ -39,15 +39,15 @@ rule invert_images:
 rule probe_model:
     input:
         corpus=inverted_frames,
-        model="results/{run}/models/{inversion}.json",
+        model=audit.path(paths.MODEL_RECORD, model="{inversion}"),
         weights=lambda wildcards: weights_of(audit.inverted_weights(wildcards.inversion)),
     output:
-        evidence="results/{run}/inversion/{inversion}/membership.parquet",
-        chance="results/{run}/inversion/{inversion}/chance.parquet",
+        evidence=audit.path(paths.MEMBERSHIP),
+        chance=audit.path(paths.CHANCE),
     log:
-        "results/{run}/logs/probe_model/{inversion}.log",
+        log_of("probe_model/{inversion}"),
     benchmark:
-        "results/{run}/benchmarks/probe_model/{inversion}.tsv"
+        benchmark_of("probe_model/{inversion}")
     wildcard_constraints:
         inversion=one_of(audit.inversions),
     priority: FOR_PAGE - 2  # after the longer inversions

@@ -13,7 +13,7 @@ rule hidden:
     input:
         unpack(hidden_inputs),
     log:
-        f"{audit.root}/logs/hidden.log",
+        log_of("hidden"),
     conda:
         TORCH_ENVIRONMENT
     threads: threads_of("hidden", share_of_cores(1))
@@ -29,14 +29,14 @@ rule mitigate_clips:
     input:
         unpack(mitigated_inputs),
     output:
-        frames="results/{run}/data/mitigated-{mitigation}/{shard}.frames.npy",
-        clips="results/{run}/data/mitigated-{mitigation}/{shard}.clips.parquet",
-        guidance="results/{run}/data/mitigated-{mitigation}/{shard}.guidance.parquet",
-        adjusted="results/{run}/data/mitigated-{mitigation}/{shard}.adjusted.parquet",
+        frames=audit.path(paths.FRAMES, set="mitigated-{mitigation}"),
+        clips=audit.path(paths.CLIP_TABLE, set="mitigated-{mitigation}"),
+        guidance=audit.path(paths.GUIDANCE, set="mitigated-{mitigation}"),
+        adjusted=audit.path(paths.ADJUSTMENTS, set="mitigated-{mitigation}"),
     log:
-        "results/{run}/logs/mitigate_clips/{mitigation}.{shard}.log",
+        log_of("mitigate_clips/{mitigation}.{shard}"),
     benchmark:
-        "results/{run}/benchmarks/mitigate_clips/{mitigation}.{shard}.tsv"
+        benchmark_of("mitigate_clips/{mitigation}.{shard}")
     priority: FOR_PAGE
     conda:
         TORCH_ENVIRONMENT

@@ -7,18 +7,18 @@ Makes: pairs by set, with their GSSCD. With `motion.search: pairs`, also the cli
 
 rule choose_pairs:
     input:
-        descriptors="results/{run}/data/{set}/shards-content.json",
-        frames="results/{run}/data/{set}/shards-frames.json",
-        matches=collect("results/{{run}}/matches/{{set}}/{part}.content.parquet", part=audit.sample_shards),
+        descriptors=audit.path(paths.SHARD_LIST, kind="content"),
+        frames=audit.path(paths.SHARD_LIST, kind="frames"),
+        matches=audit.each(paths.MATCHES, part=audit.sample_shards, kind="content"),
         references=lambda wildcards: audit.corpus_list("content", corpus_of_set(wildcards)),
-        sources=lambda wildcards: f"{audit.root}/data/corpus-{corpus_of_set(wildcards)}/sources.parquet",
+        sources=lambda wildcards: audit.path(paths.SOURCES, corpus=corpus_of_set(wildcards)),
         weights=weights_of(audit.descriptor_weights),
     output:
-        "results/{run}/pairs/{set}.parquet",
+        audit.path(paths.PAIRS),
     log:
-        "results/{run}/logs/choose_pairs/{set}.log",
+        log_of("choose_pairs/{set}"),
     benchmark:
-        "results/{run}/benchmarks/choose_pairs/{set}.tsv"
+        benchmark_of("choose_pairs/{set}")
     wildcard_constraints:
         set="(generated|mitigated)-[a-z0-9-]+",
     priority: FOR_VERDICT if audit.only_pairs else 0
@@ -37,17 +37,17 @@ rule choose_pairs:
 
 rule list_paired_videos:
     input:
-        corpus="results/{run}/data/corpus-{corpus}/shards-clips.json",
-        samples=pairs_of_corpus,
-        excerpts="results/{run}/data/corpus-{corpus}/excerpts.parquet",
-        negatives=collect("results/{{run}}/negatives/{{corpus}}/{part}.parquet", part=audit.sample_shards),
-        findings=collect("results/{{run}}/verified/corpus-{{corpus}}/{part}.parquet", part=audit.sample_shards),
+        corpus=audit.path(paths.SHARD_LIST, set="corpus-{corpus}", kind="clips"),
+        samples=lambda wildcards: audit.pairs_of_samples(wildcards.corpus),
+        excerpts=audit.path(paths.EXCERPTS),
+        negatives=audit.each(paths.NEGATIVES, part=audit.sample_shards),
+        findings=audit.each(paths.VERIFIED, set="corpus-{corpus}", part=audit.sample_shards),
         listed=ancient(user_inputs(audit.label_files)),
     output:
-        pairs="results/{run}/pairs/corpus-{corpus}.parquet",
-        clips=[clip_table_of(f"results/{{run}}/data/corpus-{{corpus}}/{name}") for name in audit.paired_shards],
+        pairs=audit.path(paths.PAIRS, set="corpus-{corpus}"),
+        clips=[audit.clip_table("corpus-{corpus}", shard) for shard in audit.paired_shards],
     log:
-        "results/{run}/logs/list_paired_videos/{corpus}.log",
+        log_of("list_paired_videos/{corpus}"),
     priority: FOR_VERDICT
     conda:
         "../envs/media.yaml"

@@ -11,7 +11,7 @@ from vidmem._config.first_look import is_of_folders
 
 rule preflight:
     log:
-        f"{audit.root}/logs/preflight.log",
+        log_of("preflight"),
     localrule: True
     conda:
         TORCH_ENVIRONMENT
@@ -29,9 +29,9 @@ rule preflight:
 # One real sample of each model, at few steps. A pipeline can pass the preflight, which reads files only, and fail every sample.
 rule trial:
     input:
-        records=below(*(f"models/{name}.json" for name in audit.asked)),
+        records=audit.each(paths.MODEL_RECORD, model=audit.asked),
     log:
-        f"{audit.root}/logs/trial.log",
+        log_of("trial"),
     conda:
         TORCH_ENVIRONMENT
     threads: threads_of("trial", share_of_cores(1))
@@ -43,7 +43,7 @@ rule trial:
 
 rule estimate:
     log:
-        f"{audit.root}/logs/estimate.log",
+        log_of("estimate"),
     localrule: True
     conda:
         TORCH_ENVIRONMENT
@@ -52,7 +52,7 @@ rule estimate:
         python=sys.executable,
         snakefile=invocation.snakefile,
         config=config,
-        destination=f"{audit.root}/estimate.json",
+        destination=audit.path(paths.ESTIMATE),
         of_folders=any(map(is_of_folders, invocation.configfiles())),
         on_cluster=invocation.is_for_cluster and invocation.gpu_limit != 0,
     script:

@@ -14,9 +14,9 @@ rule list_prompts:
         listed=ancient(given_prompts),
         signals=ranked_captions,
     output:
-        "results/{run}/prompts/{model}.parquet",
+        audit.path(paths.PROMPTS),
     log:
-        "results/{run}/logs/list_prompts/{model}.log",
+        log_of("list_prompts/{model}"),
     priority: FOR_CONTENT
     conda:
         "../envs/media.yaml"
@@ -35,12 +35,12 @@ rule sample_clips:
     input:
         references=CLUSTERED_SHARDS,
     output:
-        means="results/{run}/curation/{corpus}/sample.npy",
-        about="results/{run}/curation/{corpus}/sample.json",
+        means=audit.path(paths.CURATION_SAMPLE, ending="npy"),
+        about=audit.path(paths.CURATION_SAMPLE, ending="json"),
     log:
-        "results/{run}/logs/sample_clips/{corpus}.log",
+        log_of("sample_clips/{corpus}"),
     benchmark:
-        "results/{run}/benchmarks/sample_clips/{corpus}.tsv"
+        benchmark_of("sample_clips/{corpus}")
     priority: CURATION_PRIORITY
     conda:
         SEARCH_ENVIRONMENT
@@ -56,15 +56,15 @@ rule sample_clips:
 rule pool_clips:
     input:
         references=CLUSTERED_SHARDS,
-        means="results/{run}/curation/{corpus}/sample.npy",
-        about="results/{run}/curation/{corpus}/sample.json",
+        means=audit.path(paths.CURATION_SAMPLE, ending="npy"),
+        about=audit.path(paths.CURATION_SAMPLE, ending="json"),
     output:
-        vectors="results/{run}/curation/{corpus}/pooled/{block}.npy",
-        segments="results/{run}/curation/{corpus}/pooled/{block}.parquet",
+        vectors=audit.path(paths.POOLED_BLOCK, ending="npy"),
+        segments=audit.path(paths.POOLED_BLOCK, ending="parquet"),
     log:
-        "results/{run}/logs/pool_clips/{corpus}.{block}.log",
+        log_of("pool_clips/{corpus}.{block}"),
     benchmark:
-        "results/{run}/benchmarks/pool_clips/{corpus}.{block}.tsv"
+        benchmark_of("pool_clips/{corpus}.{block}")
     wildcard_constraints:
         block=r"\d+",
     priority: CURATION_PRIORITY
@@ -85,11 +85,11 @@ rule link_clips:
         unpack(pooled_blocks),
         references=CLUSTERED_SHARDS,
     output:
-        "results/{run}/curation/{corpus}/links/{tile}.parquet",
+        audit.path(paths.LINKED_TILE),
     log:
-        "results/{run}/logs/link_clips/{corpus}.{tile}.log",
+        log_of("link_clips/{corpus}.{tile}"),
     benchmark:
-        "results/{run}/benchmarks/link_clips/{corpus}.{tile}.tsv"
+        benchmark_of("link_clips/{corpus}.{tile}")
     wildcard_constraints:
         tile=r"\d+-\d+",
     priority: CURATION_PRIORITY
@@ -108,12 +108,12 @@ rule collect_captions:
     input:
         references=CLUSTERED_SHARDS,
     output:
-        targets="results/{run}/curation/{corpus}/targets.parquet",
-        ngrams="results/{run}/curation/{corpus}/ngrams.parquet",
+        targets=audit.path(paths.CAPTION_TARGETS),
+        ngrams=audit.path(paths.CAPTION_NGRAMS),
     log:
-        "results/{run}/logs/collect_captions/{corpus}.log",
+        log_of("collect_captions/{corpus}"),
     benchmark:
-        "results/{run}/benchmarks/collect_captions/{corpus}.tsv"
+        benchmark_of("collect_captions/{corpus}")
     priority: CURATION_PRIORITY
     conda:
         SEARCH_ENVIRONMENT
@@ -127,14 +127,14 @@ rule collect_captions:
 
 rule compare_captions:
     input:
-        targets="results/{run}/curation/{corpus}/targets.parquet",
-        ngrams="results/{run}/curation/{corpus}/ngrams.parquet",
+        targets=audit.path(paths.CAPTION_TARGETS),
+        ngrams=audit.path(paths.CAPTION_NGRAMS),
     output:
-        "results/{run}/curation/{corpus}/captions/{tile}.parquet",
+        audit.path(paths.CAPTION_TILE),
     log:
-        "results/{run}/logs/compare_captions/{corpus}.{tile}.log",
+        log_of("compare_captions/{corpus}.{tile}"),
     benchmark:
-        "results/{run}/benchmarks/compare_captions/{corpus}.{tile}.tsv"
+        benchmark_of("compare_captions/{corpus}.{tile}")
     wildcard_constraints:
         tile=r"\d+-\d+",
     priority: CURATION_PRIORITY
@@ -155,11 +155,11 @@ rule cluster_corpus:
         unpack(index_or_tiles),
         references=CLUSTERED_SHARDS,
     output:
-        "results/{run}/prompts/signals-{corpus}.parquet",
+        audit.path(paths.CAPTION_SIGNALS),
     log:
-        "results/{run}/logs/cluster_corpus/{corpus}.log",
+        log_of("cluster_corpus/{corpus}"),
     benchmark:
-        "results/{run}/benchmarks/cluster_corpus/{corpus}.tsv"
+        benchmark_of("cluster_corpus/{corpus}")
     priority: CURATION_PRIORITY
     conda:
         SEARCH_ENVIRONMENT
@@ -176,17 +176,15 @@ rule cluster_corpus:
 
 rule curate_prompts:
     input:
-        signals="results/{run}/prompts/signals-{corpus}.parquet",
+        signals=audit.path(paths.CAPTION_SIGNALS),
         about=how_clustered,
-        scores=lambda wildcards: [
-            f"{audit.root}/detection/{name}.one_step.parquet" for name in audit.models_of(wildcards.corpus, audit.guided)
-        ],
+        scores=lambda wildcards: audit.each(paths.ONE_STEP_SCORES, model=audit.models_of(wildcards.corpus, audit.guided)),
         lists=ancient(user_inputs(audit.prompt_lists)),
     output:
-        prompts="results/{run}/prompts/curated-{corpus}.parquet",
-        card="results/{run}/prompts/curated-{corpus}.md",
+        prompts=audit.path(paths.CURATED_PROMPTS, ending="parquet"),
+        card=audit.path(paths.CURATED_PROMPTS, ending="md"),
     log:
-        "results/{run}/logs/curate_prompts/{corpus}.log",
+        log_of("curate_prompts/{corpus}"),
     conda:
         SEARCH_ENVIRONMENT
     resources:

@@ -11,10 +11,10 @@ include: "inputs/questions.smk"
 # Does a model memorize more than a limit, or than in the verdict `against=PATH`? It fails if so, or if its audit saw too little.
 rule gate:
     input:
-        verdict=f"{audit.root}/verdict.json",
+        verdict=audit.path(paths.VERDICT),
         against=ancient([config["against"]] if config["against"] else []),
     log:
-        f"{audit.root}/logs/gate.log",
+        log_of("gate"),
     localrule: True
     conda:
         "../envs/media.yaml"
@@ -31,7 +31,7 @@ rule find:
     input:
         unpack(find_files),
     log:
-        f"{audit.root}/logs/find.log",
+        log_of("find"),
     localrule: True
     conda:
         TORCH_ENVIRONMENT
@@ -43,11 +43,11 @@ rule find:
 # Were the clips in `collection=PATH` used for training? It fails if there is evidence, or if it cannot be told.
 rule collection:
     input:
-        records=below(*(f"models/{name}.json" for name in audit.asked)),
+        records=audit.each(paths.MODEL_RECORD, model=audit.asked),
         frames=[audit.corpus_list("frames", about["corpus"]) for about in audit.asked.values()],
         weights=[weights_of(audit.descriptor_weights) for _ in audit.asked],
     log:
-        f"{audit.root}/logs/collection.log",
+        log_of("collection"),
     conda:
         TORCH_ENVIRONMENT
     threads: threads_of("collection", share_of_cores(1))
@@ -65,13 +65,13 @@ rule show_literature:
         literature_files(),
         weights=weights_of(audit.descriptor_weights),
     output:
-        multiext(f"{audit.root}/literature", ".md", ".tex"),
-        table=f"{audit.root}/literature.csv",
-        text=f"{audit.root}/literature.txt",
+        audit.each(paths.LITERATURE, ending=["md", "tex"]),
+        table=audit.path(paths.LITERATURE, ending="csv"),
+        text=audit.path(paths.LITERATURE, ending="txt"),
     log:
-        f"{audit.root}/logs/show_literature.log",
+        log_of("show_literature"),
     benchmark:
-        f"{audit.root}/benchmarks/show_literature.tsv"
+        benchmark_of("show_literature")
     conda:
         DESCRIPTOR_ENVIRONMENT
     threads: threads_of("show_literature", share_of_cores(1))

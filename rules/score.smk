@@ -8,16 +8,16 @@ Also the scores that every metric gives to the controls, whose right answer is k
 
 rule sharpen_regions:
     input:
-        matches="results/{run}/matches/{set}/{part}.regions.parquet",
+        matches=audit.path(paths.MATCHES, kind="regions"),
         frames=lambda wildcards: audit.lists("frames", [wildcards.set, f"corpus-{audit.corpus_of(wildcards.set)}"]),
-        thresholds="results/{run}/thresholds.json",
+        thresholds=audit.path(paths.THRESHOLDS),
         weights=weights_of(audit.descriptor_weights),
     output:
-        "results/{run}/regions/{set}/{part}.parquet",
+        audit.path(paths.MATCHED_REGIONS),
     log:
-        "results/{run}/logs/sharpen_regions/{set}.{part}.log",
+        log_of("sharpen_regions/{set}.{part}"),
     benchmark:
-        "results/{run}/benchmarks/sharpen_regions/{set}.{part}.tsv"
+        benchmark_of("sharpen_regions/{set}.{part}")
     priority: by_set(FOR_VERDICT)
     conda:
         TORCH_ENVIRONMENT if audit.descriptor_gpus else "../envs/media.yaml"
@@ -38,22 +38,22 @@ rule sharpen_regions:
 
 rule score_clips:
     input:
-        own_content="results/{run}/data/{set}/shards-content.json",
-        own_motion="results/{run}/data/{set}/shards-motion.json",
+        own_content=audit.path(paths.SHARD_LIST, kind="content"),
+        own_motion=audit.path(paths.SHARD_LIST, kind="motion"),
         corpus_content=lambda wildcards: audit.corpus_list("content", audit.corpus_of(wildcards.set)),
         corpus_motion=lambda wildcards: audit.corpus_list("motion", audit.corpus_of(wildcards.set)),
         background=background_of_set,
-        partners=lambda wildcards: paired_motion(wildcards.set),
-        content=collect("results/{{run}}/matches/{{set}}/{part}.content.parquet", part=audit.sample_shards),
-        motion=collect("results/{{run}}/matches/{{set}}/{part}.motion.parquet", part=audit.sample_shards),
-        regions=collect("results/{{run}}/regions/{{set}}/{part}.parquet", part=audit.region_shards),
-        thresholds="results/{run}/thresholds.json",
+        partners=lambda wildcards: audit.paired_motion(wildcards.set),
+        content=audit.each(paths.MATCHES, part=audit.sample_shards, kind="content"),
+        motion=audit.each(paths.MATCHES, part=audit.sample_shards, kind="motion"),
+        regions=audit.each(paths.MATCHED_REGIONS, part=audit.region_shards),
+        thresholds=audit.path(paths.THRESHOLDS),
     output:
-        "results/{run}/scores/{set}.parquet",
+        audit.path(paths.SCORES),
     log:
-        "results/{run}/logs/score_clips/{set}.log",
+        log_of("score_clips/{set}"),
     benchmark:
-        "results/{run}/benchmarks/score_clips/{set}.tsv"
+        benchmark_of("score_clips/{set}")
     priority: by_set(FOR_VERDICT)
     conda:
         "../envs/media.yaml"
@@ -70,19 +70,19 @@ rule score_clips:
 
 rule validate_metrics:
     input:
-        corpus_content="results/{run}/data/corpus-{corpus}/shards-content.json",
-        corpus_motion="results/{run}/data/corpus-{corpus}/shards-motion.json",
-        controls_content="results/{run}/data/controls-{corpus}/shards-content.json",
-        controls_motion="results/{run}/data/controls-{corpus}/shards-motion.json",
+        corpus_content=audit.path(paths.SHARD_LIST, set="corpus-{corpus}", kind="content"),
+        corpus_motion=audit.path(paths.SHARD_LIST, set="corpus-{corpus}", kind="motion"),
+        controls_content=audit.path(paths.SHARD_LIST, set="controls-{corpus}", kind="content"),
+        controls_motion=audit.path(paths.SHARD_LIST, set="controls-{corpus}", kind="motion"),
         corpus_regions=region_lists("corpus"),
         controls_regions=region_lists("controls"),
-        background="results/{run}/background/{corpus}.parquet",
+        background=audit.path(paths.BACKGROUND),
     output:
-        "results/{run}/scores/validation-{corpus}.parquet",
+        audit.path(paths.VALIDATION_SCORES),
     log:
-        "results/{run}/logs/validate_metrics/{corpus}.log",
+        log_of("validate_metrics/{corpus}"),
     benchmark:
-        "results/{run}/benchmarks/validate_metrics/{corpus}.tsv"
+        benchmark_of("validate_metrics/{corpus}")
     priority: FOR_PAGE
     conda:
         "../envs/media.yaml"

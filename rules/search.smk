@@ -16,12 +16,12 @@ rule search_content:
         frames=windows_or_whole([], frames_of_shard),
         weights=WHOLE_WEIGHTS,
     output:
-        matches="results/{run}/matches/{set}/{part}.content.parquet",
-        segments="results/{run}/segments/{set}/{part}.parquet" if audit.whole else [],
+        matches=audit.path(paths.MATCHES, kind="content"),
+        segments=audit.path(paths.SEGMENTS) if audit.whole else [],
     log:
-        of_rule("logs", "search_content", "search_videos", "{set}.{part}.log"),
+        log_of(f"{SEARCH_RULE}/{{set}}.{{part}}"),
     benchmark:
-        of_rule("benchmarks", "search_content", "search_videos", "{set}.{part}.tsv")
+        benchmark_of(f"{SEARCH_RULE}/{{set}}.{{part}}")
     wildcard_constraints:
         set=one_of([]) if audit.whole else none_of([]),
     priority: by_set(FOR_CONTENT)
@@ -50,15 +50,18 @@ use rule search_content as search_videos with:
         set="(controls|generated|mitigated)-[a-z0-9-]+" if audit.whole else one_of([]),
 
 
-use rule search_content as search_regions with:
+rule search_regions:
     input:
         unpack(searched_regions),
     output:
-        "results/{run}/matches/{set}/{part}.regions.parquet",
+        audit.path(paths.MATCHES, kind="regions"),
     log:
-        "results/{run}/logs/search_regions/{set}.{part}.log",
+        log_of("search_regions/{set}.{part}"),
     benchmark:
-        "results/{run}/benchmarks/search_regions/{set}.{part}.tsv"
+        benchmark_of("search_regions/{set}.{part}")
+    priority: by_set(FOR_CONTENT)
+    conda:
+        SEARCH_ENVIRONMENT
     threads: threads_of("search_regions", share_of_cores(2 * len(audit.sample_shards)))
     resources:
         **resources_of("search_regions"),
@@ -66,7 +69,9 @@ use rule search_content as search_regions with:
         parts=len(audit.sample_shards),
         search=SEARCH,
         metric=config["regions"]["metric"],
-        code=digest_of("search_content"),
+        code=digest_of("search_regions"),
+    script:
+        "../workflow_scripts/search/search_regions.py"
 
 
 rule search_motion:
@@ -75,11 +80,11 @@ rule search_motion:
         # It says which frames of a sample are its input.
         content=lambda wildcards: [rules.search_content.output.matches] if given_frame_lists(wildcards) else [],
     output:
-        "results/{run}/matches/{set}/{part}.motion.parquet",
+        audit.path(paths.MATCHES, kind="motion"),
     log:
-        "results/{run}/logs/search_motion/{set}.{part}.log",
+        log_of("search_motion/{set}.{part}"),
     benchmark:
-        "results/{run}/benchmarks/search_motion/{set}.{part}.tsv"
+        benchmark_of("search_motion/{set}.{part}")
     priority: by_set(FOR_VERDICT)
     conda:
         SEARCH_ENVIRONMENT

@@ -9,12 +9,12 @@ rule gather_motion:
     input:
         unpack(gathered_motion),
     output:
-        requests="results/{run}/slices/{set}/requests.parquet",
-        fields="results/{run}/slices/{set}/fields.npy",
+        requests=audit.path(paths.MOTION_REQUESTS),
+        fields=audit.path(paths.MOTION_FIELDS),
     log:
-        "results/{run}/logs/gather_motion/{set}.log",
+        log_of("gather_motion/{set}"),
     benchmark:
-        "results/{run}/benchmarks/gather_motion/{set}.tsv"
+        benchmark_of("gather_motion/{set}")
     priority: by_set(FOR_VERDICT)
     conda:
         "../envs/media.yaml"
@@ -30,16 +30,16 @@ rule gather_motion:
 
 rule scan_motion:
     input:
-        requests="results/{run}/slices/{set}/requests.parquet",
-        fields="results/{run}/slices/{set}/fields.npy",
+        requests=audit.path(paths.MOTION_REQUESTS),
+        fields=audit.path(paths.MOTION_FIELDS),
         references=flows_of_corpus,
         background=background_of_set,
     output:
-        temp("results/{run}/slices/{set}/{slice}.parquet"),
+        temp(audit.path(paths.SCANNED_SLICE)),
     log:
-        "results/{run}/logs/scan_motion/{set}.{slice}.log",
+        log_of("scan_motion/{set}.{slice}"),
     benchmark:
-        "results/{run}/benchmarks/scan_motion/{set}.{slice}.tsv"
+        benchmark_of("scan_motion/{set}.{slice}")
     priority: by_set(FOR_VERDICT)
     conda:
         "../envs/media.yaml"
@@ -57,11 +57,11 @@ rule merge_motion:
     input:
         scanned_slices,
     output:
-        "results/{run}/slices/{set}/candidates.parquet",
+        audit.path(paths.MOTION_CANDIDATES),
     log:
-        "results/{run}/logs/merge_motion/{set}.log",
+        log_of("merge_motion/{set}"),
     benchmark:
-        "results/{run}/benchmarks/merge_motion/{set}.tsv"
+        benchmark_of("merge_motion/{set}")
     priority: by_set(FOR_VERDICT)
     conda:
         "../envs/media.yaml"
@@ -75,21 +75,21 @@ rule merge_motion:
 
 rule search_controls:
     input:
-        clips="results/{run}/data/controls-{corpus}/{part}.clips.parquet",
-        frames="results/{run}/data/controls-{corpus}/{part}.frames.npy",
-        descriptors=multiext("results/{run}/data/controls-{corpus}/{part}.descriptors", ".npy", ".parquet"),
-        flows=multiext("results/{run}/data/controls-{corpus}/{part}.flows", ".npy", ".parquet"),
-        scanned=lambda wildcards: scanned_motion(f"controls-{wildcards.corpus}"),
-        content="results/{run}/data/corpus-{corpus}/shards-content.json",
-        motion="results/{run}/data/corpus-{corpus}/shards-motion.json",
-        background="results/{run}/background/{corpus}.parquet",
+        clips=audit.path(paths.CLIP_TABLE, set="controls-{corpus}", shard="{part}"),
+        frames=audit.path(paths.FRAMES, set="controls-{corpus}", shard="{part}"),
+        descriptors=[audit.path(path, set="controls-{corpus}", shard="{part}") for path in FEATURES["content"]],
+        flows=[audit.path(path, set="controls-{corpus}", shard="{part}") for path in FEATURES["motion"]],
+        scanned=lambda wildcards: audit.scanned_motion(f"controls-{wildcards.corpus}"),
+        content=audit.path(paths.SHARD_LIST, set="corpus-{corpus}", kind="content"),
+        motion=audit.path(paths.SHARD_LIST, set="corpus-{corpus}", kind="motion"),
+        background=audit.path(paths.BACKGROUND),
         weights=WHOLE_WEIGHTS,
     output:
-        "results/{run}/matches/controls-{corpus}/{part}.calibration.parquet",
+        audit.path(paths.CONTROL_MATCHES),
     log:
-        "results/{run}/logs/search_controls/{corpus}.{part}.log",
+        log_of("search_controls/{corpus}.{part}"),
     benchmark:
-        "results/{run}/benchmarks/search_controls/{corpus}.{part}.tsv"
+        benchmark_of("search_controls/{corpus}.{part}")
     priority: FOR_VERDICT
     conda:
         DESCRIPTOR_ENVIRONMENT

@@ -5,33 +5,53 @@ Makes: an autoencoder; models in the format of diffusers, each with a card and a
 """
 
 # A corpus that is searched whole stores no frames. A training then gets a copy of its own: the first window of every video.
-_TRAINING_FOLDER = "train" if config["train"]["corpus"] in audit.streamed else "data"
-_TRAINING_SET = f"corpus-{config['train']['corpus']}"
-_TRAINING_SHARDS = [f"{audit.root}/{_TRAINING_FOLDER}/{_TRAINING_SET}/{shard}" for shard in audit.shards_of(_TRAINING_SET)]
+_TRAINING_CORPUS = config["train"]["corpus"]
 
 
-use rule read_corpus as read_training_frames with:
+def training_files(own_copy, of_audit):
+    """Paths of one kind of files in all shards of the training corpus."""
+    clips = f"corpus-{_TRAINING_CORPUS}"
+    if _TRAINING_CORPUS in audit.streamed:
+        return audit.each(own_copy, corpus=_TRAINING_CORPUS, shard=audit.shards_of(clips))
+    return audit.each(of_audit, set=clips, shard=audit.shards_of(clips))
+
+
+rule read_training_frames:
+    input:
+        corpus_records,
     output:
-        frames="results/{run}/train/corpus-{corpus}/{shard}.frames.npy",
-        clips="results/{run}/train/corpus-{corpus}/{shard}.clips.parquet",
+        frames=audit.path(paths.TRAINING_FRAMES),
+        clips=audit.path(paths.TRAINING_CLIPS),
     log:
-        "results/{run}/logs/read_training_frames/{corpus}.{shard}.log",
+        log_of("read_training_frames/{corpus}.{shard}"),
     benchmark:
-        "results/{run}/benchmarks/read_training_frames/{corpus}.{shard}.tsv"
+        benchmark_of("read_training_frames/{corpus}.{shard}")
     wildcard_constraints:
         corpus=one_of(audit.streamed),
+    priority: FOR_CONTENT
+    conda:
+        "../envs/media.yaml"
+    resources:
+        **resources_of("read_corpus"),
+    params:
+        shards=shard_count,
+        corpus=corpus_footage,
+        listed=digest_shard,
+        code=RECIPES["read_corpus"],
+    script:
+        "../workflow_scripts/on_request/read_training_frames.py"
 
 
 rule train_autoencoder:
     input:
-        frames=[f"{stem}.frames.npy" for stem in _TRAINING_SHARDS],
+        frames=training_files(paths.TRAINING_FRAMES, paths.FRAMES),
         weights=weights_of(audit.descriptor_weights),
     output:
-        "results/{run}/train/autoencoder/config.json",
-        "results/{run}/train/autoencoder/diffusion_pytorch_model.safetensors",
-        ceiling="results/{run}/train/autoencoder/ceiling.json",
+        audit.path(paths.AUTOENCODER / "config.json"),
+        audit.path(paths.AUTOENCODER / "diffusion_pytorch_model.safetensors"),
+        ceiling=audit.path(paths.AUTOENCODER / "ceiling.json"),
     log:
-        "results/{run}/logs/train_autoencoder.log",
+        log_of("train_autoencoder"),
     conda:
         TORCH_ENVIRONMENT
     threads: threads_of("train_autoencoder", 2)
@@ -48,10 +68,10 @@ rule train_autoencoder:
 
 rule train_model:
     input:
-        frames=[f"{stem}.frames.npy" for stem in _TRAINING_SHARDS],
-        clips=[f"{stem}.clips.parquet" for stem in _TRAINING_SHARDS],
-        autoencoder=f"{audit.root}/train/autoencoder/config.json",
-        ceiling=f"{audit.root}/train/autoencoder/ceiling.json",
+        frames=training_files(paths.TRAINING_FRAMES, paths.FRAMES),
+        clips=training_files(paths.TRAINING_CLIPS, paths.CLIP_TABLE),
+        autoencoder=audit.path(paths.AUTOENCODER / "config.json"),
+        ceiling=audit.path(paths.AUTOENCODER / "ceiling.json"),
     output:
         f"{config['train']['output']}/{{kind}}/model_index.json",
         card=f"{config['train']['output']}/{{kind}}/README.md",
@@ -70,6 +90,5 @@ rule train_model:
         plan=lookup("train/models/{kind}", within=config),
         recipe=RECIPES["train_model"],
         corpus=lambda wildcards: audit.footage(config["train"]["corpus"]),
-        checkpoint=lambda wildcards: f"{audit.root}/train/{wildcards.kind}.checkpoint",
     script:
         "../workflow_scripts/on_request/train_model.py"

@@ -10,9 +10,9 @@ rule decide:
         decided_files(),
         listed=ancient(user_inputs(audit.label_files)),
     output:
-        f"{audit.root}/findings.parquet",
+        audit.path(paths.FINDINGS),
     log:
-        f"{audit.root}/logs/decide.log",
+        log_of("decide"),
     priority: FOR_VERDICT
     conda:
         "../envs/media.yaml"
@@ -32,11 +32,11 @@ rule write_content:
         content_files(),
         listed=ancient(user_inputs(audit.label_files)),
     output:
-        text=f"{audit.root}/content.txt",
-        table=f"{audit.root}/content.csv",
-        answers=f"{audit.root}/content.json",
+        text=audit.path(paths.CONTENT, ending="txt"),
+        table=audit.path(paths.CONTENT, ending="csv"),
+        answers=audit.path(paths.CONTENT, ending="json"),
     log:
-        f"{audit.root}/logs/write_content.log",
+        log_of("write_content"),
     priority: FOR_CONTENT
     conda:
         "../envs/media.yaml"
@@ -57,16 +57,16 @@ rule write_verdict:
         listed=ancient(user_inputs(audit.label_files)),
     output:
         report(
-            f"{audit.root}/verdict.json",
+            audit.path(paths.VERDICT),
             caption="report/verdict.rst",
             category="Verdict",
             labels={"exhibit": "Verdict", "what": "machine-readable: rates, thresholds, worst matches, provenance"},
         ),
-        f"{audit.root}/statement.md",
-        f"{audit.root}/metrics.json",
+        audit.path(paths.STATEMENT),
+        audit.path(paths.METRICS),
         CHECKPOINT_TABLE,
     log:
-        f"{audit.root}/logs/write_verdict.log",
+        log_of("write_verdict"),
     priority: FOR_VERDICT
     conda:
         "../envs/media.yaml"
@@ -86,11 +86,11 @@ rule write_report:
         page_files(),
         listed=ancient(user_inputs(audit.label_files)),
     output:
-        f"{audit.root}/report.html",
+        audit.path(paths.REPORT),
         # Without this the videos and pictures are in the page itself.
-        *([directory(f"{audit.root}/report")] if config["report"]["videos"] == "beside" else []),
+        *([directory(audit.path(paths.REPORT_MEDIA))] if config["report"]["videos"] == "beside" else []),
     log:
-        f"{audit.root}/logs/write_report.log",
+        log_of("write_report"),
     priority: FOR_PAGE
     conda:
         "../envs/media.yaml"

@@ -13,11 +13,11 @@ rule verify_matches:
         unpack(verified_files),
         weights=weights_of(audit.descriptor_weights),
     output:
-        "results/{run}/verified/{set}/{part}.parquet",
+        audit.path(paths.VERIFIED),
     log:
-        "results/{run}/logs/verify_matches/{set}.{part}.log",
+        log_of("verify_matches/{set}.{part}"),
     benchmark:
-        "results/{run}/benchmarks/verify_matches/{set}.{part}.tsv"
+        benchmark_of("verify_matches/{set}.{part}")
     wildcard_constraints:
         set="generated-[a-z0-9-]+" if audit.whole else "(corpus|generated)-[a-z0-9-]+",
     priority: by_set(FOR_CONTENT)

@@ -103,7 +103,7 @@ def write_thin_shard(job: Any, extraction: SyntheticExtraction) -> None:
     settings = start_job(job)
     paths = {group: path for group, path in job.output.items() if path}
     if "descriptors" in paths:
-        listing = KeptListing(RESULTS / "lists" / CORPUS, job.params.corpus["sources"], job.params.shards)
+        listing = KeptListing(RESULTS / "work/lists" / CORPUS, job.params.corpus["sources"], job.params.shards)
         videos = training_videos(job.params.corpus, CORPUS, listing.items(int(job.wildcards.shard)), whole=True)
     else:
         clips = load_table(job.input.clips)

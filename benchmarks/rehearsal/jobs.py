@@ -73,7 +73,7 @@ def _shared_folder(job: Any, name: str) -> Path | None:
     model = job.wildcards.get("model") or job.wildcards.get("set", "").removeprefix("generated-")
     if job.rule not in SAMPLE_RULES or model not in job.config["models"]:
         return None
-    prompts = load_table(RESULTS / f"prompts/{model}.parquet")
+    prompts = load_table(RESULTS / f"work/prompts/{model}.parquet")
     return Path("../shared", f"{name}.{hash_text(prompts.to_csv(), *job.params)[:12]}")
 
 
@@ -95,6 +95,6 @@ def _scale_limits(job: Any, run: Run) -> None:
 def _tables_mb(opened: set[str]) -> float:
     """The memory of all tables about queries that a job has read or written."""
     tables = [
-        path for path in opened if path.endswith(".parquet") and not re.search("/(data/corpus-|curation/|prompts/)", path)
+        path for path in opened if path.endswith(".parquet") and not re.search("/(work/data/corpus-|curation/|prompts/)", path)
     ]
     return sum(load_table(path).memory_usage(deep=True).sum() for path in tables if Path(path).exists()) / 1e6

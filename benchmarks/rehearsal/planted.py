@@ -17,9 +17,9 @@ def found_copies(folder: Path) -> dict[str, int]:
 
     A prompt that the curation has missed counts as not found.
     """
-    prompts = load_table(folder / RESULTS / f"prompts/{MODEL}.parquet")
-    samples = load_table(folder / RESULTS / f"data/generated-{MODEL}/0.clips.parquet").set_index("clip_id")
-    findings = load_table(folder / RESULTS / "findings.parquet")
+    prompts = load_table(folder / RESULTS / f"work/prompts/{MODEL}.parquet")
+    samples = load_table(folder / RESULTS / f"work/data/generated-{MODEL}/0.clips.parquet").set_index("clip_id")
+    findings = load_table(folder / RESULTS / "work/findings.parquet")
     findings = findings[(findings["role"] == "sample") & (findings["kind"] == "content")]
     found = set()
     for pair in findings[findings["memorized"]].itertuples():
@@ -32,7 +32,7 @@ def found_copies(folder: Path) -> dict[str, int]:
 
 def found_clusters(folder: Path) -> dict[str, int]:
     """See count_clusters. The table of signals has one clip for each caption, and so every clip of a planted cluster."""
-    signals = load_table(folder / RESULTS / f"prompts/signals-{CORPUS}.parquet", ["target", "split", "cluster"])
+    signals = load_table(folder / RESULTS / f"work/prompts/signals-{CORPUS}.parquet", ["target", "split", "cluster"])
     signals = signals[signals["split"] == "member"]
     return count_clusters(signals["cluster"].set_axis(signals["target"].map(corpus.number_of)))
 

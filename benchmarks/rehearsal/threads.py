@@ -31,7 +31,7 @@ def thread_mb(folder: Path) -> float:
 
 def _scan_mb(folder: Path, threads: int) -> float:
     """Peak memory of a scan in which the run's shards are repeated for each thread."""
-    listed = ReferenceShards.listed(folder / RESULTS / f"data/corpus-{CORPUS}/shards-content.json", "content")
+    listed = ReferenceShards.listed(folder / RESULTS / f"work/data/corpus-{CORPUS}/shards-content.json", "content")
     references = ReferenceShards(*zip(*list(listed.files) * threads))
     vectors = np.split(np.array(listed.array(0)[: QUERIES * KEYFRAMES]), QUERIES)
     queries = {str(number): (np.arange(KEYFRAMES), own) for number, own in enumerate(vectors)}

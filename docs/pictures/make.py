@@ -69,9 +69,9 @@ def draw_metric(metric: str, scores: pd.DataFrame, frames: Frames, captions: pd.
 
 def draw_metrics(results: Path, folder: Path) -> None:
     """A figure for each metric."""
-    tables = [pd.read_parquet(results / f"scores/{name}.parquet").assign(set=name) for name in SETS]
+    tables = [pd.read_parquet(results / f"work/scores/{name}.parquet").assign(set=name) for name in SETS]
     scores = pd.concat(tables, ignore_index=True)
-    frames = Frames.listed([results / f"data/{name}/shards-frames.json" for name in SETS])
+    frames = Frames.listed([results / f"work/data/{name}/shards-frames.json" for name in SETS])
     captions = frames.clips.drop_duplicates("clip_id").set_index("clip_id")["caption"]
     for metric in METRICS:
         own = scores[(scores["metric"] == metric) & scores["value"].notna() & (scores["match"] != "")]

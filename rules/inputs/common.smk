@@ -1,7 +1,8 @@
 """The names that the rules of all stages use. docs/reference/workflow.md explains them."""
 
 from vidmem._base.code_digest import PLANNED, digest_files
-from vidmem._config.audit import audited_keys, clip_table_of, shown_keys
+from vidmem._config.audit import FEATURES, audited_keys, shown_keys
+from vidmem._run import paths
 from vidmem._upgrade.wrapped_samplers import inversion_recipe, samples_recipe
 from vidmem._workflow.run.devices import may_get_gpu, search_settings
 from vidmem._workflow.run.job_sizes import JobSizes
@@ -27,6 +28,16 @@ SEARCH = search_settings(this_run)
 TORCH_ENVIRONMENT = "../envs/torch.yaml" if may_get_gpu(this_run) else "../envs/torch-cpu.yaml"
 DESCRIPTOR_ENVIRONMENT = TORCH_ENVIRONMENT if audit.descriptor_gpus else "../envs/media.yaml"  # ONNX needs no torch
 SEARCH_ENVIRONMENT = "../envs/search-gpu.yaml" if config["search"]["gpu"] else "../envs/search-cpu.yaml"
+
+
+def log_of(job):
+    """Path of the log of a job, such as 'decide' or 'score_clips/{set}'."""
+    return audit.path(paths.LOG, job=job)
+
+
+def benchmark_of(job):
+    """Path of the time and memory of a job, named as its log is."""
+    return audit.path(paths.BENCHMARK, job=job)
 
 
 wildcard_constraints:

@@ -11,7 +11,7 @@ def corpus_records(wildcards):
 
 def region_lists(role):
     """Path of the list of the regions of a corpus or of its controls; none where regions are not looked up."""
-    return [f"{audit.root}/data/{role}-{{corpus}}/shards-regions.json"] if "regions" in audit.kinds else []
+    return audit.lists("regions", [f"{role}-{{corpus}}"]) if "regions" in audit.kinds else []
 
 
 def corpus_captions(wildcards):

@@ -7,7 +7,7 @@ from vidmem._models.signatures import call_of, told_rate
 
 def prompts_with_frames(wildcards):
     """Path of the prompts of a model that starts from a frame. Its negatives are the held-out videos that these leave."""
-    return [f"{audit.root}/prompts/{wildcards.model}.parquet"] if config["models"][wildcards.model]["first_frame"] else []
+    return audit.each(paths.PROMPTS, model=wildcards.model) if config["models"][wildcards.model]["first_frame"] else []
 
 
 def negative_keys(wildcards):

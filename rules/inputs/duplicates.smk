@@ -4,10 +4,9 @@ from vidmem._workflow.run.targets import deduplicated_corpus
 
 DEDUPLICATED = deduplicated_corpus(config)
 ITS_FEATURES = audit.corpus_list("content", DEDUPLICATED)
-ITS_INDEX = [f"{audit.root}/index/{DEDUPLICATED}/content.{ending}" for ending in ("faiss", "lists")]
-ITS_INDEX, ITS_RECALL = (
-    (ITS_INDEX, [f"{audit.root}/duplicates/recall.json"]) if config["search"]["method"] == "index" else ([], [])
-)
+ITS_INDEX = audit.index_files(DEDUPLICATED, "content")["index"]
+ITS_RECALL = audit.each(paths.DUPLICATE_RECALL) if ITS_INDEX else []
+FILE_LISTS = audit.each(paths.FILE_LIST, name=["keep", "keep-all", "delete"])
 
 
 def digest_of_all_files(wildcards):

@@ -15,45 +15,46 @@ GUIDED = [f"generated-{name}" for name in audit.guided]
 REAL = [f"corpus-{name}" for name in audit.audited]
 
 
-def below(*names):
-    """Paths of files of this run."""
-    return [f"{audit.root}/{name}" for name in names]
-
-
 def scores_of(*sets):
-    """Paths of the scores of sets of clips, and of the validation and calibration of corpora."""
-    return below(*(f"scores/{name}.parquet" for name in sets))
+    """Paths of the scores of sets of clips."""
+    return audit.each(paths.SCORES, set=sets)
 
 
-def parts_of(folder, sets, *endings, parts=audit.sample_shards):
+def parts_of(path, sets, parts=audit.sample_shards, **fields):
     """Paths of the files of all parts of sets."""
-    return below(*(f"{folder}/{name}/{part}.{ending}" for name in sets for part in parts for ending in endings))
+    return audit.each(path, set=sets, part=parts, **fields)
 
 
-CHECKPOINT_TABLE = below("tables/checkpoints.csv") if audit.from_files else []
-THRESHOLDS = below("thresholds.json")
-BACKGROUNDS = below(*(f"background/{corpus}.parquet" for corpus in audit.audited))
-VALIDATED = scores_of(*(f"validation-{corpus}" for corpus in audit.audited))
-CALIBRATED = scores_of(*(f"calibration-{corpus}" for corpus in audit.audited))
+def shards_of(sets, *files):
+    """Paths of some files of all shards of sets of samples."""
+    return [audit.path(path, set=name, shard=shard) for name in sets for shard in audit.sample_shards for path in files]
+
+
+CHECKPOINT_TABLE = audit.each(paths.TABLE, name="checkpoints") if audit.from_files else []
+THRESHOLDS = audit.each(paths.THRESHOLDS)
+BACKGROUNDS = audit.each(paths.BACKGROUND, corpus=audit.audited)
+VALIDATED = audit.each(paths.VALIDATION_SCORES, corpus=audit.audited)
+CALIBRATED = audit.each(paths.CALIBRATION_SCORES, corpus=audit.audited)
 _ALL_CONTROLS = [f"controls-{corpus}" for corpus in audit.audited]
 CONTROLS = _ALL_CONTROLS if audit.region_shards else []
 LABELLED = audit.labelled if audit.label_files else []
 MITIGATED = [f"generated-{mitigation['model']}" for mitigation in audit.mitigations.values()]
 MITIGATED += [f"mitigated-{name}" for name in audit.mitigations]
-_REAL_ITEMS = below(*(f"data/corpus-{name}/excerpts.parquet" for name in audit.whole))
-_REAL_ITEMS += below(*(f"data/{name}/sources.parquet" for name in REAL))
-_SEGMENTS = parts_of("segments", GENERATED if audit.whole else [], "parquet")
-_VERIFIED = {role: parts_of("verified", sets, "parquet") for role, sets in (("generated", GENERATED), ("real", REAL))}
-_FINDINGS = below("findings.parquet")
+_REAL_ITEMS = audit.each(paths.EXCERPTS, corpus=audit.whole) + audit.each(paths.SOURCES, corpus=audit.audited)
+_SEGMENTS = parts_of(paths.SEGMENTS, GENERATED if audit.whole else [])
+_VERIFIED = {"generated": parts_of(paths.VERIFIED, GENERATED), "real": parts_of(paths.VERIFIED, REAL)}
+_NEGATIVES = audit.each(paths.NEGATIVES, corpus=audit.whole, part=audit.sample_shards)
+_FINDINGS = audit.each(paths.FINDINGS)
 PROBED = [
-    *below(*(f"prompts/{name}{ending}.parquet" for name in audit.guided for ending in ("", ".negatives"))),
-    *parts_of("data", GUIDED, "probe.parquet", "guidance.parquet", "clips.parquet"),
+    *audit.each(paths.PROMPTS, model=audit.guided),
+    *audit.each(paths.NEGATIVE_PROMPTS, model=audit.guided),
+    *shards_of(GUIDED, paths.PROBES, paths.GUIDANCE, paths.CLIP_TABLE),
     *scores_of(*GUIDED),
 ]
-JUDGED_TABLES = {name: f"{audit.root}/detection/tables/{name}.parquet" for name in (*KINDS, "not_done")}
+JUDGED_TABLES = {name: audit.path(paths.DETECTION_TABLE, name=name) for name in (*KINDS, "not_done")}
 FILES = {
     "corpus": audit.lists("clips", [f"corpus-{name}" for name in audit.read]) + audit.lists("motion", REAL),
-    "prompts": below(*(f"prompts/curated-{corpus}.parquet" for corpus in audit.audited)),
+    "prompts": audit.each(paths.CURATED_PROMPTS, corpus=audit.audited, ending="parquet"),
     "validation": [
         *VALIDATED,
         *CALIBRATED,
@@ -73,20 +74,20 @@ FILES = {
         *audit.lists("content", GENERATED + REAL),
         *audit.lists("motion", REAL),
         *audit.lists("frames", REAL),
-        *parts_of("matches", GENERATED, *(f"{kind}.parquet" for kind in KINDS)),
+        *parts_of(paths.MATCHES, GENERATED, kind=KINDS),
         *(CALIBRATED + VALIDATED + THRESHOLDS + _REAL_ITEMS + _FINDINGS + _VERIFIED["generated"] + _VERIFIED["real"]),
     ],
     "matches": [
         *scores_of(*GENERATED),
         *audit.lists("frames", GENERATED + REAL),
         *audit.lists("motion", GENERATED + REAL),
-        *parts_of("regions", GENERATED, "parquet", parts=audit.region_shards),
+        *parts_of(paths.MATCHED_REGIONS, GENERATED, parts=audit.region_shards),
         *(BACKGROUNDS + _REAL_ITEMS + _VERIFIED["generated"]),
     ],
     "regions": [
         *scores_of(*CONTROLS),
         *audit.lists("clips", CONTROLS),
-        *parts_of("regions", CONTROLS, "parquet"),
+        *parts_of(paths.MATCHED_REGIONS, CONTROLS),
         *(path for kind in ("frames", "regions", "content") for path in audit.lists(kind, REAL if CONTROLS else [])),
         *(CALIBRATED if CONTROLS else []),
         *THRESHOLDS,
@@ -95,17 +96,19 @@ FILES = {
     "mitigation": [
         *scores_of(*MITIGATED),
         *audit.lists("content", MITIGATED),
-        *parts_of("data", [f"mitigated-{name}" for name in audit.mitigations], "adjusted.parquet"),
+        *shards_of([f"mitigated-{name}" for name in audit.mitigations], paths.ADJUSTMENTS),
     ],
     "inversion": [
-        *parts_of("inversion", audit.inversions, "parquet", "safetensors"),
-        *below(*(f"inversion/{name}/{kind}.parquet" for name in audit.inversions for kind in ("membership", "chance"))),
+        *audit.each(paths.INVERSION_SCORES, inversion=audit.inversions, shard=audit.sample_shards),
+        *audit.each(paths.INVERTED_NOISE, inversion=audit.inversions, shard=audit.sample_shards),
+        *audit.each(paths.MEMBERSHIP, inversion=audit.inversions),
+        *audit.each(paths.CHANCE, inversion=audit.inversions),
         *audit.lists("frames", [f"corpus-{name}" for name in audit.inverted]),
     ],
     "paper": [
-        *below(*(f"pairs/{name}.parquet" for name in GENERATED)),
+        *audit.each(paths.PAIRS, set=GENERATED),
         *(path for kind in ("frames", *KINDS) for path in audit.lists(kind, GENERATED + REAL + _ALL_CONTROLS)),
-        *parts_of("data", GUIDED, "guidance.parquet", "clips.parquet"),
+        *shards_of(GUIDED, paths.GUIDANCE, paths.CLIP_TABLE),
         *(_REAL_ITEMS + _VERIFIED["generated"]),
     ],
 }
@@ -131,23 +134,23 @@ SECTIONS = {
 def exhibits_of(subject):
     """Tables and figures of a subject, with what a report says of each."""
     of_papers = [
-        in_report(f"paper/{name}", entry.caption, "The papers", exhibit=entry.number, what=entry.what)
+        in_report(paths.PAPER_FILE(name=name), entry.caption, "The papers", exhibit=entry.number, what=entry.what)
         for name, entry in (exhibits.PAPER | exhibits.experiments_of(audit)).items()
         if entry.subject == subject
     ]
     figures = {name: entry for name, entry in exhibits.FIGURES.items() if name not in EMPTY_FIGURES}
-    kinds = (("tables", "csv", exhibits.TABLES), ("figures", "png", figures))
+    kinds = (("Tables", paths.TABLE, exhibits.TABLES), ("Figures", paths.FIGURE, figures))
     return of_papers + [
-        in_report(f"{folder}/{name}.{ending}", entry.caption, folder.capitalize(), exhibit=entry.number, what=entry.what)
-        for folder, ending, entries in kinds
+        in_report(path(name=name), entry.caption, category, exhibit=entry.number, what=entry.what)
+        for category, path, entries in kinds
         for name, entry in entries.items()
         if entry.subject == subject
     ]
 
 
-def in_report(name, caption, category, **labels):
+def in_report(path, caption, category, **labels):
     """Path of a file of this run, with what a report says of it."""
-    return report(f"{audit.root}/{name}", caption=f"report/{caption}.rst", category=category, labels=labels)
+    return report(audit.path(path), caption=f"report/{caption}.rst", category=category, labels=labels)
 
 
 def clip_files(wildcards):
@@ -166,8 +169,9 @@ def clip_labels(rank, wildcards):
     """Labels of a playable clip in the report. They name the file of a clip that was generated elsewhere."""
     from vidmem._report.exhibits.clips import clip_label  # imported here, because only a report needs it
 
-    clips = Path(audit.root, "clips")
-    return {"exhibit": f"Match {rank}", "what": clip_label(clips / f"{wildcards.model}.csv", f"{wildcards.model}-{rank}.mp4")}
+    index = paths.CLIP_INDEX.below(audit.root, model=wildcards.model)
+    video = paths.PLAYABLE_CLIP(model=wildcards.model, rank=rank).file_name
+    return {"exhibit": f"Match {rank}", "what": clip_label(index, video)}
 
 
 def _files_of_content():
@@ -176,15 +180,15 @@ def _files_of_content():
     return [
         *audit.lists("frames", GENERATED + shown),
         *audit.lists("content", GENERATED + REAL),
-        *parts_of("matches", GENERATED, "content.parquet"),
+        *parts_of(paths.MATCHES, GENERATED, kind="content"),
         *(_REAL_ITEMS + _SEGMENTS + _VERIFIED["generated"] + _VERIFIED["real"]),
     ]
 
 
 def content_files():
     """Files of the early answer on content. The negatives of windows are scored together with the controls."""
-    baseline = parts_of("negatives", audit.whole, "parquet") or CALIBRATED + THRESHOLDS
-    return [*_files_of_content(), *parts_of("matches", REAL, "content.parquet"), *baseline, *_records_of_models()]
+    baseline = _NEGATIVES or CALIBRATED + THRESHOLDS
+    return [*_files_of_content(), *parts_of(paths.MATCHES, REAL, kind="content"), *baseline, *_records_of_models()]
 
 
 def literature_files():
@@ -192,15 +196,15 @@ def literature_files():
     return [
         *audit.lists("frames", GENERATED + REAL),
         *audit.lists("content", REAL),
-        *parts_of("matches", GENERATED, "content.parquet"),
-        *parts_of("negatives", audit.whole, "parquet"),
+        *parts_of(paths.MATCHES, GENERATED, kind="content"),
+        *_NEGATIVES,
         *_REAL_ITEMS,
     ]
 
 
 def _records_of_models():
     """What the fetch stage recorded of the files of each model that generates its samples here."""
-    return below(*(f"models/{name}.json" for name in audit.prompted))
+    return audit.each(paths.MODEL_RECORD, model=audit.prompted)
 
 
 def decided_files():
@@ -208,7 +212,7 @@ def decided_files():
     return [
         *scores_of(*GENERATED, *REAL),
         *audit.lists("content", GENERATED + REAL),
-        *parts_of("matches", GENERATED, *(f"{kind}.parquet" for kind in KINDS)),
+        *parts_of(paths.MATCHES, GENERATED, kind=KINDS),
         *(CALIBRATED + THRESHOLDS + _REAL_ITEMS + _SEGMENTS + _VERIFIED["generated"] + _VERIFIED["real"]),
     ]
 
@@ -220,8 +224,8 @@ def verdict_files():
         *(CALIBRATED + THRESHOLDS + _FINDINGS),
         *_files_of_content(),
         *audit.lists("motion", GENERATED + REAL if audit.whole else []),
-        *parts_of("regions", GENERATED, "parquet", parts=audit.region_shards),
-        *parts_of("matches", GENERATED, "motion.parquet"),
+        *parts_of(paths.MATCHED_REGIONS, GENERATED, parts=audit.region_shards),
+        *parts_of(paths.MATCHES, GENERATED, kind="motion"),
         *_records_of_models(),
         JUDGED_TABLES["not_done"],
     ]
@@ -243,11 +247,9 @@ def page_files():
         *scores_of(*GENERATED),
         *audit.lists("frames", GENERATED + REAL),
         *audit.lists("motion", GENERATED + REAL),
-        *parts_of("matches", GENERATED, *(f"{kind}.parquet" for kind in KINDS)),
+        *parts_of(paths.MATCHES, GENERATED, kind=KINDS),
         *(THRESHOLDS + _FINDINGS + _REAL_ITEMS + _VERIFIED["generated"]),
-        *below(
-            "verdict.json",
-            *(f"tables/{name}.csv" for name in [*tables, "clips", "matches", "corpus_status", "training_to_fix"]),
-        ),
-        *below(*(f"figures/{name}.png" for name in figures)),
+        audit.path(paths.VERDICT),
+        *audit.each(paths.TABLE, name=[*tables, "clips", "matches", "corpus_status", "training_to_fix"]),
+        *audit.each(paths.FIGURE, name=figures),
     ]

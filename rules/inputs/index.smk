@@ -6,7 +6,7 @@ INDEX_PRIORITY = FOR_CONTENT if config["search"]["method"] == "index" else CURAT
 
 def background_of_index(wildcards):
     """Path of the background by which an index of motion compares; [] for an index of content."""
-    return [f"{audit.root}/background/{wildcards.corpus}.parquet"] if wildcards.kind == "motion" else []
+    return audit.each(paths.BACKGROUND, corpus=wildcards.corpus) if wildcards.kind == "motion" else []
 
 
 def motion_keys(wildcards):
@@ -16,8 +16,7 @@ def motion_keys(wildcards):
 
 def certificate_queries(wildcards):
     """Lists of the features of all clips that are looked up in a corpus: generated clips, held-out clips and controls."""
-    models = audit.models_of(wildcards.corpus, audit.models)
-    sets = [*(f"generated-{name}" for name in models), f"corpus-{wildcards.corpus}", f"controls-{wildcards.corpus}"]
+    sets = [*audit.samples_of(wildcards.corpus), f"corpus-{wildcards.corpus}", f"controls-{wildcards.corpus}"]
     return audit.lists(wildcards.kind, sets)
 
 
@@ -28,9 +27,9 @@ def compared_references(wildcards):
 
 def certified_index(wildcards):
     """Path of the index that a kind of queries goes through."""
-    return f"{audit.root}/index/{wildcards.corpus}/{audit.compared_with(wildcards.kind)}.faiss"
+    return audit.path(paths.INDEX, corpus=wildcards.corpus, kind=audit.compared_with(wildcards.kind))
 
 
 def certified_lists(wildcards):
     """Path of the inverted lists of that index."""
-    return certified_index(wildcards).removesuffix("faiss") + "lists"
+    return audit.path(paths.INDEX_LISTS, corpus=wildcards.corpus, kind=audit.compared_with(wildcards.kind))

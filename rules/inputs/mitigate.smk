@@ -12,9 +12,9 @@ def mitigated_inputs(wildcards):
     """Prompts, detector and record of the model that a mitigation is for."""
     model = mitigated_model(wildcards)
     return {
-        "prompts": f"{audit.root}/prompts/{model}.parquet",
-        "detector": f"{audit.root}/detection/{model}.json",
-        "model": f"{audit.root}/models/{model}.json",
+        "prompts": audit.path(paths.PROMPTS, model=model),
+        "detector": audit.path(paths.DETECTORS, model=model),
+        "model": audit.path(paths.MODEL_RECORD, model=model),
     }
 
 
@@ -28,19 +28,12 @@ def hidden_inputs(wildcards):
     models = sorted({mitigation["model"] for mitigation in audit.mitigations.values()})
     sets = [f"generated-{name}" for name in models] + [f"mitigated-{name}" for name in audit.mitigations]
     corpora = sorted({config["models"][name]["corpus"] for name in models})
-    named = [
-        f"{folder}/{name}{ending}"
-        for name in models
-        for folder, ending in (
-            ("models", ".json"),
-            ("detection", ".json"),
-            ("prompts", ".parquet"),
-            ("prompts", ".negatives.parquet"),
-        )
-    ]
+    of_models = paths.MODEL_RECORD, paths.DETECTORS, paths.PROMPTS, paths.NEGATIVE_PROMPTS
     return {
         "run": [
-            *(f"{audit.root}/{name}" for name in [*named, *(f"scores/{one}.parquet" for one in sets), "thresholds.json"]),
+            *(audit.path(path, model=name) for name in models for path in of_models),
+            *audit.each(paths.SCORES, set=sets),
+            audit.path(paths.THRESHOLDS),
             *audit.lists("frames", [f"corpus-{name}" for name in corpora]),
         ],
         "weights": weights_of(audit.descriptor_weights),

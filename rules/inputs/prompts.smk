@@ -9,7 +9,7 @@ _RANKS_BY_SIGNALS = ("curated", "duplicates")
 _IS_CURATED = any(model.get("prompts", {}).get("rank") in _RANKS_BY_SIGNALS for model in config["models"].values())
 CURATION_PRIORITY = FOR_CONTENT if _IS_CURATED else 0
 CLUSTERED = {"frames": "content", "regions": "regions"}[config["curation"]["by"]]
-CLUSTERED_SHARDS = f"results/{{run}}/data/corpus-{{corpus}}/shards-{CLUSTERED}.json"
+CLUSTERED_SHARDS = audit.corpus_list(CLUSTERED, "{corpus}")
 
 
 def given_prompts(wildcards):
@@ -35,7 +35,7 @@ def unconditional_samples(wildcards):
 def ranked_captions(wildcards):
     """File with the static signals of the corpus, if the configuration ranks the prompts of a model by them."""
     curated = prompt_keys(wildcards).get("rank") in _RANKS_BY_SIGNALS
-    return [f"{audit.root}/prompts/signals-{config['models'][wildcards.model]['corpus']}.parquet"] if curated else []
+    return audit.each(paths.CAPTION_SIGNALS, corpus=config["models"][wildcards.model]["corpus"]) if curated else []
 
 
 def curation_blocks(wildcards):
@@ -50,26 +50,33 @@ def curation_keys(*keys):
 
 def pooled_blocks(wildcards):
     """Paths of the pooled descriptors of a tile's two blocks, or of its one."""
-    stems = [f"{audit.root}/curation/{wildcards.corpus}/pooled/{block}" for block in dict.fromkeys(wildcards.tile.split("-"))]
-    return {"vectors": [f"{stem}.npy" for stem in stems], "segments": [f"{stem}.parquet" for stem in stems]}
+    pooled = paths.POOLED_BLOCK(corpus=wildcards.corpus)
+    blocks = dict.fromkeys(wildcards.tile.split("-"))
+    return {
+        "vectors": audit.each(pooled, block=blocks, ending="npy"),
+        "segments": audit.each(pooled, block=blocks, ending="parquet"),
+    }
 
 
 def index_or_tiles(wildcards):
     """Paths of what the clusters and the near captions of a corpus are made from."""
+    corpus = wildcards.corpus
     if not curation_blocks(wildcards):
-        stem = f"{audit.root}/index/{wildcards.corpus}/{CLUSTERED}"
-        return {"index": f"{stem}.faiss", "lists": f"{stem}.lists"}
-    folder = f"{audit.root}/curation/{wildcards.corpus}"
-    tiles = list(itertools.combinations_with_replacement(range(curation_blocks(wildcards)), 2))
+        return {
+            "index": audit.path(paths.INDEX, corpus=corpus, kind=CLUSTERED),
+            "lists": audit.path(paths.INDEX_LISTS, corpus=corpus, kind=CLUSTERED),
+        }
+    pairs = itertools.combinations_with_replacement(range(curation_blocks(wildcards)), 2)
+    tiles = [f"{first}-{second}" for first, second in pairs]
     return {
-        "targets": f"{folder}/targets.parquet",
-        "links": [f"{folder}/links/{first}-{second}.parquet" for first, second in tiles],
-        "captions": [f"{folder}/captions/{first}-{second}.parquet" for first, second in tiles],
+        "targets": audit.path(paths.CAPTION_TARGETS, corpus=corpus),
+        "links": audit.each(paths.LINKED_TILE, corpus=corpus, tile=tiles),
+        "captions": audit.each(paths.CAPTION_TILE, corpus=corpus, tile=tiles),
     }
 
 
 def how_clustered(wildcards):
     """Path of the record that the card of the curated prompts quotes."""
     if curation_blocks(wildcards):
-        return f"{audit.root}/curation/{wildcards.corpus}/sample.json"
-    return f"{audit.root}/index/{wildcards.corpus}/content.json"
+        return audit.path(paths.CURATION_SAMPLE, corpus=wildcards.corpus, ending="json")
+    return audit.path(paths.INDEX_RECORD, corpus=wildcards.corpus, kind="content")

@@ -23,31 +23,25 @@ SEARCH_RULE = windows_or_whole("search_content", "search_videos")
 CALIBRATION_RULE = windows_or_whole("calibrate", "calibrate_videos")
 
 
-def of_rule(folder, windows, whole, name):
-    """Path of a log or a benchmark, in the folder of the rule's name with this coverage."""
-    return f"results/{{run}}/{folder}/{windows_or_whole(windows, whole)}/{name}"
-
-
 def corpus_preset(wildcards):
     return audit.stored_preset_of(f"corpus-{wildcards.corpus}")
 
 
 def frames_of_shard(wildcards):
     """Path of the frames of a shard, or of the part of a set of samples that it is; [] if they are read again."""
-    shard = wildcards.get("shard") or wildcards.part
-    return [] if wildcards.set in audit.unstored else [f"{audit.root}/data/{wildcards.set}/{shard}.frames.npy"]
+    return audit.stored_frames(wildcards.set, wildcards.get("shard") or wildcards.part)
 
 
-def of_whole(*names):
+def of_whole(path, **fields):
     """Paths of files that only an audit of whole videos has; [] for windows."""
-    return [f"{audit.root}/{name}" for name in names] if audit.whole else []
+    return audit.each(path, **fields) if audit.whole else []
 
 
 def samples_of_corpus(wildcards):
     """Paths of the lists of the clip tables of the models that are audited against a corpus."""
-    return audit.lists("clips", [f"generated-{name}" for name in audit.models_of(wildcards.corpus, audit.models)])
+    return audit.lists("clips", audit.samples_of(wildcards.corpus))
 
 
 def content_first(wildcards):
     """Files that the flows of a set wait for, because they would take the cores that the answer on content needs."""
-    return of_whole(f"negatives/{corpus_of_set(wildcards)}/0.parquet")
+    return of_whole(paths.NEGATIVES, corpus=corpus_of_set(wildcards), part="0")

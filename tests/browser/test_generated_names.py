@@ -8,7 +8,7 @@ from viewing import wait_until_seen
 
 def test_generated_samples_are_named_by_prompt_and_seed(opened, smoke):
     root = smoke[0] / "results/smoke"
-    samples = pd.concat(map(pd.read_parquet, root.glob("data/generated-*/*.clips.parquet")))
+    samples = pd.concat(map(pd.read_parquet, root.glob("work/data/generated-*/*.clips.parquet")))
     page = opened(root / "report.html", reduced_motion="reduce")
     page.locator("details").evaluate_all("parts => parts.forEach((part) => { part.open = true; })")
     page.locator("#table .id, #stage .file").evaluate_all("parts => parts.forEach((part) => { part.hidden = true; })")

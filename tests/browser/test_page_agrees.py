@@ -72,7 +72,7 @@ def audit(smoke, schema, tmp_path_factory):
     """The smoke audit with that evidence. Its page has previews of only some pairs."""
     folder = shutil.copytree(smoke[0] / "results/smoke", tmp_path_factory.mktemp("agrees") / "smoke")
     config = complete_config(smoke_config(smoke[0]) | {"report": {"pairs": 5}}, schema)
-    save_table(folder / "findings.parquet", with_evidence(load_table(folder / "findings.parquet")))
+    save_table(folder / "work/findings.parquet", with_evidence(load_table(folder / "work/findings.parquet")))
     run = run_of(folder, config, folder)
     save_verdict(run, folder / "verdict.json", folder / "statement.md")
     save_csv(folder / "tables/matches.csv", matches_table(run))
@@ -191,7 +191,7 @@ def test_an_id_of_the_table_finds_just_its_sample_even_if_it_is_withheld(opened,
 
 def test_the_table_and_the_result_have_each_prompt_and_every_digit_of_each_seed(audit):
     found = vidmem.load_results(audit).matches
-    for file in audit.glob("data/generated-*/*.clips.parquet"):
+    for file in audit.glob("work/data/generated-*/*.clips.parquet"):
         rows = found[found["model"] == file.parent.name.removeprefix("generated-")].set_index("generated_id")
         for sample in pd.read_parquet(file).itertuples():
             own = rows.loc[[sample.clip_id]]

@@ -17,7 +17,7 @@ from workflow_helpers import SMOKE, changed, kill_when, running
 
 pytestmark = pytest.mark.slow
 
-DATA, TABLES = "results/smoke/data", "results/smoke/tables"
+DATA, TABLES = "results/smoke/work/data", "results/smoke/tables"
 CORPUS = (f"{TABLES}/corpus_status.csv", f"{TABLES}/corpus_motion.csv")  # read_corpus, compute_flow, show_corpus
 
 
@@ -95,10 +95,14 @@ def cut(path: Path) -> None:
         (cut, f"{DATA}/corpus-tiny/0.frames.npy", f"{DATA}/corpus-tiny/0.descriptors.npy"),
         (cut, f"{DATA}/corpus-tiny/0.flows.parquet", f"{TABLES}/corpus_motion.csv"),
         (flip, f"{DATA}/corpus-tiny/0.frames.npy", f"{DATA}/corpus-tiny/0.descriptors.npy"),
-        (flip, f"{DATA}/generated-tiny-text/0.descriptors.npy", "results/smoke/matches/generated-tiny-text/0.content.parquet"),
-        (flip, f"{DATA}/corpus-tiny/0.flows.npy", "results/smoke/matches/generated-tiny-text/0.motion.parquet"),
-        (flip, "results/smoke/scores/generated-tiny-text.parquet", f"{TABLES}/memorization_rates.csv"),
-        (flip, "results/smoke/index/tiny/content.faiss", "results/smoke/prompts/signals-tiny.parquet"),
+        (
+            flip,
+            f"{DATA}/generated-tiny-text/0.descriptors.npy",
+            "results/smoke/work/matches/generated-tiny-text/0.content.parquet",
+        ),
+        (flip, f"{DATA}/corpus-tiny/0.flows.npy", "results/smoke/work/matches/generated-tiny-text/0.motion.parquet"),
+        (flip, "results/smoke/work/scores/generated-tiny-text.parquet", f"{TABLES}/memorization_rates.csv"),
+        (flip, "results/smoke/work/index/tiny/content.faiss", "results/smoke/work/prompts/signals-tiny.parquet"),
     ],
 )
 def test_a_damaged_file(smoke, finished, run, damage, damaged, reader):

@@ -18,7 +18,7 @@ FOLLOWING_SAMPLES |= dict.fromkeys(("detect", "generate"), ("mitigate_clips",))
 
 def timed_rules(smoke) -> dict[str, str]:
     """A rule of every stage of the smoke audit, one with a benchmark if there is one: those take long enough to be hit."""
-    timed = {path.stem for path in (smoke[0] / "results/smoke/benchmarks").iterdir()}
+    timed = {path.stem for path in (smoke[0] / "results/smoke/work/benchmarks").iterdir()}
     counted = set(re.findall(r"^(\w+) +\d+$", smoke[1], re.M)) & set(STAGES)
     return {STAGES[rule]: rule for rule in [*sorted(counted - timed), *sorted(counted & timed)]}
 
@@ -61,7 +61,7 @@ def test_a_list_of_shards_does_not_outlive_a_killed_shard(smoke, finished, run):
     def describing(text: str) -> bool:
         return "describe_frames" in [rule for job, rule in started(text).items() if f"Finished jobid: {job} " not in text]
 
-    data = smoke[0] / "results/smoke/data"
+    data = smoke[0] / "results/smoke/work/data"
     made = [path.relative_to(smoke[0]) for path in sorted(data.rglob("*.descriptors.npy"))]
     for delay in (0.3, 0.15, 0.6, 0.0, 1.0):  # a short job may be over before it is killed, or not have begun
         kill_when(finished, describing, delay, (*SMOKE, "--forcerun", "describe_frames"))

@@ -19,7 +19,7 @@ COMMAND = (
     "--config", "shards=2",
 )  # fmt: skip
 """With the executor's own 40 s between status checks."""
-READ = [f"results/smoke/data/corpus-tiny/{shard}.clips.parquet" for shard in range(2)]
+READ = [f"results/smoke/work/data/corpus-tiny/{shard}.clips.parquet" for shard in range(2)]
 
 
 @pytest.mark.parametrize(("send", "signals", "patches"), [

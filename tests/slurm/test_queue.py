@@ -53,11 +53,13 @@ def test_models_run_side_by_side_and_no_gpu_is_used_twice(cluster, project):
     in whatever order, take their own times, and what an earlier run on the cluster made is taken as it is.
     """
     folder, models = project(), ("tiny-text", "tiny-unconditional")
-    needs = [f"results/smoke/{made}" for name in models for made in (f"prompts/{name}.parquet", f"models/{name}.json")]
+    needs = [
+        f"results/smoke/{made}" for name in models for made in (f"work/prompts/{name}.parquet", f"work/models/{name}.json")
+    ]
     first = Run(cluster, folder, *needs, *changed(folder, "shards", 2))
     assert first.wait() == 0, first.text()[-6000:]
     submitted = first.jobs()
-    targets = [f"results/smoke/data/generated-{name}/{shard}.clips.parquet" for name in models for shard in range(2)]
+    targets = [f"results/smoke/work/data/generated-{name}/{shard}.clips.parquet" for name in models for shard in range(2)]
     threads = ("--set-threads", "generate_clips=2")  # the node has two cores for each GPU, and a job asks for four
     run = Run(cluster, folder, *targets, *threads, *changed(folder, "shards", 2))
     assert run.wait() == 0, run.text()[-6000:]
@@ -144,7 +146,7 @@ def test_accounting_tells_the_end_of_tasks_that_the_controller_has_forgotten(clu
 def without(smoke, folder: Path, model: str) -> str:
     """A copy of the audit that lacks a model's scores and what follows; the target that makes them again."""
     shutil.copytree(smoke[0], folder, symlinks=True)
-    (folder / f"results/smoke/scores/generated-{model}.parquet").unlink()
+    (folder / f"results/smoke/work/scores/generated-{model}.parquet").unlink()
     target = "results/smoke/tables/memorization_rates.csv"
     (folder / target).unlink()
     return target

@@ -108,7 +108,7 @@ def test_a_second_run_makes_what_is_missing_and_nothing_else(audited, cluster):
 
 
 def test_without_accounting_the_shards_of_a_corpus_are_read_as_one_array(cluster_without_accounting, project, run):
-    folder, targets = project(), [f"results/smoke/data/corpus-tiny/{shard}.clips.parquet" for shard in range(2)]
+    folder, targets = project(), [f"results/smoke/work/data/corpus-tiny/{shard}.clips.parquet" for shard in range(2)]
     arguments = changed(folder, "shards", 2)
     on_slurm = Run(cluster_without_accounting, folder, *targets, *arguments)
     assert on_slurm.wait() == 0, on_slurm.text()[-6000:]
@@ -120,7 +120,7 @@ def test_without_accounting_the_shards_of_a_corpus_are_read_as_one_array(cluster
 
 def test_without_patches_arrays_are_refused_and_single_jobs_run(cluster, project):
     folder = project()
-    targets = [f"results/smoke/data/corpus-tiny/{shard}.clips.parquet" for shard in range(2)]
+    targets = [f"results/smoke/work/data/corpus-tiny/{shard}.clips.parquet" for shard in range(2)]
     arguments = (*targets, *changed(folder, "shards", 2))
     refused = Run(cluster, folder, *arguments, VIDMEM_PATCHES="off")
     assert (refused.wait(), refused.jobs()) == (1, [])
@@ -150,11 +150,11 @@ def test_a_module_keeps_its_arrays_and_its_local_rules(cluster, project):
     folder = project()
     module = 'module vidmem:\n    snakefile: "Snakefile"\n    config: config\nuse rule * from vidmem as vidmem_*\n'
     (folder / "outer.smk").write_text(module)
-    target = "results/smoke/data/corpus-tiny/shards-clips.json"
+    target = "results/smoke/work/data/corpus-tiny/shards-clips.json"
     run = Run(cluster, folder, target, "--snakefile", "outer.smk", *changed(folder, "shards", 2))
     assert run.wait() == 0, run.text()[-6000:]
     assert [("_" in job["id"], job["what"].startswith("rule_vidmem_read_corpus")) for job in run.jobs()] == [(True, True)] * 2
-    assert (folder / "results/smoke/sharding.json").exists()
+    assert (folder / "results/smoke/work/sharding.json").exists()
 
 
 def test_the_preflight_reads_the_limits_of_the_partition(cluster, project):

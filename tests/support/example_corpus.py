@@ -5,7 +5,7 @@ from vidmem._audit.extract.clip_features import load_features
 
 def chosen_clips(audit):
     """The clips as the audit in a folder read and described them, with their descriptors in the column `vectors`."""
-    folder = audit / "data/corpus-default"
+    folder = audit / "work/data/corpus-default"
     files = [sorted(folder.glob(f"*.{kind}")) for kind in ("clips.parquet", "descriptors.npy", "descriptors.parquet")]
     features = load_features(*files)
     assert set(features.clips["status"]) == {"ok"}

@@ -97,8 +97,8 @@ def outcomes(folder: Path, out: Path, weights: Path) -> dict[str, Any]:
     training, test, samples = (folder / name for name in ("training", "test", "samples"))
     quick = {"descriptor": "sscd-128", "weights": weights, "progress": False, "cache": out / "cache"}
     audit = vidmem.scan(training, samples, **quick)
-    tables = sorted(audit.path.glob("data/[cg]*/0.clips.parquet"))
-    labels = write_decisions(audit.path / "data/corpus-training/0.clips.parquet", out / "labels.csv")
+    tables = sorted(audit.path.glob("work/data/[cg]*/0.clips.parquet"))
+    labels = write_decisions(audit.path / "work/data/corpus-training/0.clips.parquet", out / "labels.csv")
     duplicates = vidmem.duplicates(training, test, labels=labels, **quick)
     split = vidmem.split(training, out / "split", 0.3, against=test, labels=labels, **quick)
     repeated = vidmem.split(training, out / "split", 0.3, against=test, labels=labels, **quick)

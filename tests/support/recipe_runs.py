@@ -147,14 +147,14 @@ def run_windows(project: Path) -> Path:
     autoencoder = "train/autoencoder/diffusion_pytorch_model.safetensors"
     targets = [
         autoencoder,
-        "data/corpus-streamed/0.flows.npy",
-        "data/corpus-tiny/0.pooled.npy",
-        "data/generated-supplied/0.frames.npy",
-        "index/tiny/content.faiss",
-        "index/tiny/motion.faiss",
-        "inversion/stills/0.parquet",
-        "inversion/stills/membership.parquet",
-        *(f"models/{name}.json" for name in official),
+        "work/data/corpus-streamed/0.flows.npy",
+        "work/data/corpus-tiny/0.pooled.npy",
+        "work/data/generated-supplied/0.frames.npy",
+        "work/index/tiny/content.faiss",
+        "work/index/tiny/motion.faiss",
+        "work/inversion/stills/0.parquet",
+        "work/inversion/stills/membership.parquet",
+        *(f"work/models/{name}.json" for name in official),
     ]
     results = make(project, config, targets)
     fix_component_signs(results / autoencoder)
@@ -170,5 +170,5 @@ def run_whole(project: Path) -> Path:
     write_footage(project)
     config = COMMON | {"run": "whole", "coverage": "whole", "corpora": {"tiny": CORPUS | {"size": [SIDE, SIDE]}}}
     config["curation"] = {"blocks": 1, "caption_similarity": 0.01}
-    targets = ["data/corpus-tiny/0.flows.npy", "data/generated-supplied/0.flows.npy", "prompts/curated-tiny.parquet"]
+    targets = ["work/data/corpus-tiny/0.flows.npy", "work/data/generated-supplied/0.flows.npy", "prompts/curated-tiny.parquet"]
     return make(project, config, targets)

@@ -93,10 +93,10 @@ class GpuJob(NamedTuple):
 def gpu_jobs(folder: Path) -> list[GpuJob]:
     """From the benchmarks, written at a job's end, and the provenance of the clips."""
     root, jobs = folder / "results/smoke", []
-    for path in sorted((root / "benchmarks/generate_clips").glob("*.tsv")):
+    for path in sorted((root / "work/benchmarks/generate_clips").glob("*.tsv")):
         model, shard = path.stem.split(".")
         end = path.stat().st_mtime
-        provenance = pd.read_parquet(root / f"data/generated-{model}/{shard}.clips.parquet")["provenance"]
+        provenance = pd.read_parquet(root / f"work/data/generated-{model}/{shard}.clips.parquet")["provenance"]
         gpus = {json.loads(text)["gpu"] for text in provenance if "gpu" in json.loads(text)}
         jobs += [GpuJob(model, end - pd.read_table(path)["s"][0], end, gpu) for gpu in gpus]
     return jobs

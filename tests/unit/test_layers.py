@@ -16,8 +16,9 @@ from syntax import nodes_of
 from vidmem._base.code_digest import imported_modules
 
 LAYERS = (
+    ("_run/paths",),
     ("errors", "_records"),
-    ("_upgrade/caches",),
+    ("_upgrade/caches", "_upgrade/layout"),
     ("_base",),
     ("_upgrade",),
     ("_config",),
@@ -37,6 +38,7 @@ LAYERS = (
     ("_audit/decide",),
     ("_audit/keeping",),
     ("_audit/pipeline",),
+    ("_audit/stages",),
     ("_audit", "_video_paper/detection"),
     ("_report",),
     ("_video_paper", "_invmm/exhibits", "_upgrade/matches"),

@@ -9,7 +9,7 @@ AUDIT = ("--cores", "2", "--configfile", "tests/config/adapted.yaml")
 
 def test_replays_come_with_the_adapter(project, run):
     folder = project()
-    scores = {name: folder / f"results/adapted/scores/generated-{name}.parquet" for name in ("plain", "adapted")}
+    scores = {name: folder / f"results/adapted/work/scores/generated-{name}.parquet" for name in ("plain", "adapted")}
     run(folder, *AUDIT, "--", *(path.relative_to(folder).as_posix() for path in scores.values()))
     own = {name: pd.read_parquet(path).query("metric == 'gsscd_own'") for name, path in scores.items()}
     replayed = {name: table[table["verdict"].astype(bool)]["prompt_id"].nunique() for name, table in own.items()}

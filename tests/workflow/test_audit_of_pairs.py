@@ -92,7 +92,9 @@ def test_table_2_counts_the_samples_that_copy_the_video_of_their_prompt(folder):
 
 def test_the_answer_compares_the_same_pairs_and_says_so(folder):
     pairs = pairs_by_prompt(folder).dropna(subset="match").set_index("clip_id")
-    matches = parts(folder, "matches/generated-mine/*.motion.parquet").query("metric == 'ofs_k_unfiltered' and reference != ''")
+    matches = parts(folder, "work/matches/generated-mine/*.motion.parquet").query(
+        "metric == 'ofs_k_unfiltered' and reference != ''"
+    )
     assert sorted(zip(matches["query"], matches["reference"])) == sorted(pairs["match"].items())
     assert matches["score"].tolist() == pytest.approx(pairs.loc[matches["query"], "ofs_unfiltered"].tolist(), abs=1e-4)
     for name in ("printed.txt", "results/pairs/statement.md", "results/pairs/report.html"):
@@ -102,8 +104,8 @@ def test_the_answer_compares_the_same_pairs_and_says_so(folder):
     assert verdict["training"]["n_compared"] == len(TRAINING)
     assert "n_without_motion" not in verdict["coverage"]["training"]
     assert len(pd.read_csv(folder / "results/pairs/tables/clips.csv")) == len(TRAINING) + 1
-    assert parts(folder, "data/corpus-films/*.clips.parquet")["clip_id"].is_unique
-    assert "scan motion:" not in (folder / "results/pairs/logs/jobs.log").read_text()
+    assert parts(folder, "work/data/corpus-films/*.clips.parquet")["clip_id"].is_unique
+    assert "scan motion:" not in (folder / "results/pairs/work/logs/jobs.log").read_text()
 
 
 def test_table_1_has_pans_without_any_training_image(folder):
@@ -116,8 +118,8 @@ def test_table_1_has_pans_without_any_training_image(folder):
 
 
 def test_labels_give_table_1_and_only_their_new_video_gets_flow(folder, run):
-    present = parts(folder, "data/corpus-films/*.clips.parquet").query("status == 'ok'")
-    spare = min(set(present["clip_id"]) - set(parts(folder, "data/corpus-films/*.flows.parquet")["clip_id"]))
+    present = parts(folder, "work/data/corpus-films/*.clips.parquet").query("status == 'ok'")
+    spare = min(set(present["clip_id"]) - set(parts(folder, "work/data/corpus-films/*.flows.parquet")["clip_id"]))
     sample, source = pairs_by_prompt(folder).loc["cells", ["clip_id", "match"]]
     (folder / "labels.csv").write_text(f"first,second,label\n{sample},{source},1\n{sample},{spare},0\n")
     audit(run, folder, "paper", labels={"file": "labels.csv"})

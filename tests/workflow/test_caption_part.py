@@ -30,7 +30,7 @@ def test_the_lists_name_a_few_videos_and_these_give_table_2(project, run):
 
     assert "reads 10 of 400 items" in start("part")
     needed = pd.read_csv(root / "part.csv")
-    counted = {path: path.stat().st_mtime_ns for path in root.glob("lists/part.*/*/*")}
+    counted = {path: path.stat().st_mtime_ns for path in root.glob("work/lists/part.*/*/*")}
     assert counted
     # The most repeated caption has one dead link and one damaged file. The second has one dead link.
     for path, number in zip(needed["path"][3:], needed["name"][3:]):
@@ -41,10 +41,10 @@ def test_the_lists_name_a_few_videos_and_these_give_table_2(project, run):
     assert "10 listed; 8 of 10 looked for are here" in " ".join(start("preflight").split())
 
     printed = start()
-    prompts = pd.read_parquet(root / "prompts/modelscope.parquet")
+    prompts = pd.read_parquet(root / "work/prompts/modelscope.parquet")
     assert list(prompts["prompt"]) == list(CAPTIONS[1:4])
     assert prompts["target"][0].startswith(f"webvid-{needed['name'][3]}-")
-    assert "1 of 5 training captions have no usable video" in (root / "logs/list_prompts/modelscope.log").read_text()
+    assert "1 of 5 training captions have no usable video" in (root / "work/logs/list_prompts/modelscope.log").read_text()
     assert "without a usable video or image: 1." in (root / "prompts/curated-webvid.md").read_text()
     (row,) = pd.read_csv(root / "paper/table2.csv").itertuples()
     assert (row.label, row.dataset, row.n_prompts) == ("ModelScope", "webvid", 3)
@@ -54,4 +54,4 @@ def test_the_lists_name_a_few_videos_and_these_give_table_2(project, run):
         assert "(7 of 400 items, chosen by repeated captions) was searched" in " ".join(text.split())
     schema = yaml.safe_load((ROOT / "rules/schemas/verdict.schema.yaml").read_text())
     jsonschema.validate(json.loads((root / "verdict.json").read_text()), schema)
-    assert {path: path.stat().st_mtime_ns for path in root.glob("lists/part.*/*/*")} == counted
+    assert {path: path.stat().st_mtime_ns for path in root.glob("work/lists/part.*/*/*")} == counted

@@ -113,7 +113,7 @@ def test_what_failed_stays_in_the_denominator(audit):
     assert rows.loc["listed", ["n_prompts", "n_ok", "n_failed"]].to_list() == [3, 1, 2]
     assert rows.loc["closed", "content_share"] == 0.5
     assert rows.loc["listed", "content_share"] == pytest.approx(1 / 3, abs=1e-5)
-    clips = pd.read_parquet(audit[0] / "results/smoke/data/generated-listed/0.clips.parquet").set_index("clip_id")
+    clips = pd.read_parquet(audit[0] / "results/smoke/work/data/generated-listed/0.clips.parquet").set_index("clip_id")
     assert sorted(clips["status"]) == ["failed", "missing", "ok", "ok"]
     assert sorted(clips["seed"]) == [-1, -1, 7, 8]
     assert {json.loads(text)["version"] for text in clips["provenance"]} == {"v1"}
@@ -169,6 +169,6 @@ def test_data_sets_of_the_hub_are_fetched_before_they_are_read(project, run):
     pin = {"repository": "some/thing", "revision": "a" * 40}
     config["corpora"]["tiny"]["sources"].append({"name": "hub", "kind": "parquet", "path": "data", **pin})
     (folder / "changed.yaml").write_text(yaml.safe_dump(config))
-    wanted = "results/smoke/data/corpus-tiny/0.frames.npy"
+    wanted = "results/smoke/work/data/corpus-tiny/0.frames.npy"
     text = run(folder, "-n", "--cores", "1", "--configfile", "changed.yaml", "--", wanted).text
     assert set(re.findall(r"^(\w+) +\d+$", text, re.M)) == {"fetch_corpus", "read_corpus", "total"}

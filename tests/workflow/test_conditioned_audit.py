@@ -78,7 +78,7 @@ def test_the_motion_of_a_given_video_is_not_that_of_the_model(run, weights, tmp_
         "models": {model: {"kind": "files", "corpus": "own", "path": f"{model}.csv"} for model in ("frozen", "mixed")},
     }  # fmt: skip
     models, _ = audited(run, weights, tmp_path, config)
-    scores = pd.read_parquet(tmp_path / "results/own/scores/generated-frozen.parquet")
+    scores = pd.read_parquet(tmp_path / "results/own/work/scores/generated-frozen.parquet")
     assert not scores["verdict"].any()
     assert scores.loc[scores["metric"] == "continuation", "query_frame"].min() > 8
     assert (models["mixed"]["content"]["answer"], models["mixed"]["content"]["verified"]["n"]) == ("replays", 1)
@@ -103,8 +103,8 @@ def test_a_wide_model_continues_the_wide_frames_of_a_square_corpus(run, weights,
         "models": {"wide": model | {"first_frame": "target", "samples": 1, "size": [96, 224], "frames": 8, "fps": 8}},
     }  # fmt: skip
     audited(run, weights, tmp_path, config)
-    scores = pd.read_parquet(tmp_path / "results/own/scores/generated-wide.parquet").query("metric == 'continuation'")
-    samples = pd.read_parquet(tmp_path / "results/own/data/generated-wide/0.clips.parquet").set_index("clip_id")
+    scores = pd.read_parquet(tmp_path / "results/own/work/scores/generated-wide.parquet").query("metric == 'continuation'")
+    samples = pd.read_parquet(tmp_path / "results/own/work/data/generated-wide/0.clips.parquet").set_index("clip_id")
     found = dict(zip(scores["clip_id"].map(samples["caption"]), scores["value"]))
     assert found["still"] < 0.2 < 0.8 < min(found["known 0"], found["known 3"]), found
     assert all(json.loads(one)["first_frame"] for one in samples["provenance"])
@@ -125,8 +125,10 @@ def test_the_shipped_model_with_its_first_frame_imposed_is_found_for_its_most_du
     }
     config = {"corpora": {"default": corpus}, "models": {"imposed": model}, "descriptors": default["descriptors"]}
     found = audited(run, weights, tmp_path, config)[0]["imposed"]["content"]
-    scores = pd.read_parquet(tmp_path / "results/own/scores/generated-imposed.parquet").query("metric == 'continuation'")
-    copies = pd.read_parquet(tmp_path / "results/own/data/generated-imposed/0.clips.parquet").set_index("clip_id")["copies"]
+    scores = pd.read_parquet(tmp_path / "results/own/work/scores/generated-imposed.parquet").query("metric == 'continuation'")
+    copies = pd.read_parquet(tmp_path / "results/own/work/data/generated-imposed/0.clips.parquet").set_index("clip_id")[
+        "copies"
+    ]
     rates = (scores["value"] >= 0.5).groupby(scores["clip_id"].map(copies)).mean()
     assert (found["answer"], rates[0]) == ("replays", 0)
     assert rates[1] < 0.25 < 0.75 <= min(rates[16], rates[64])

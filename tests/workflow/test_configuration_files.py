@@ -48,7 +48,7 @@ def test_the_same_key_in_two_files_is_an_override(project, run):
 
 def test_the_default_audit_works_in_another_folder(project, run, tmp_path):
     """From the checkout and from elsewhere; the paths of config.yaml hold from the folder that it lies in."""
-    folder, record = project(), "results/default/models/pixels.json"
+    folder, record = project(), "results/default/work/models/pixels.json"
     for start, words in ((folder, ()), (tmp_path, ("--snakefile", f"{folder}/Snakefile"))):
         other = tmp_path / f"of-{start.name}"
         run(start, *words, "--directory", str(other), "--cores", "1", "--", record)

@@ -15,7 +15,7 @@ from vidmem._workflow.estimate.dry_run import parse_job_stats
 from workflow_helpers import smoke_config
 
 pytestmark = pytest.mark.slow
-AGAIN = "--forcerun", "results/smoke/data/generated-lavie/0.frames.npy"
+AGAIN = "--forcerun", "results/smoke/work/data/generated-lavie/0.frames.npy"
 KINDS = {
     "lavie": ("LaViePipeline", LAVIE_NETWORK, lavie_names(**TINY_LAVIE)),
     "ramvid": ("RaMViDPipeline", RAMVID_NETWORK, ramvid_names(**TINY_RAMVID)),
@@ -45,7 +45,7 @@ def converted(project, run):
     config["models"] = {layout: model_of(layout, folder) | {"corpus": corpus} for layout in KINDS}
     config["mitigations"] = {}
     (folder / "official.yaml").write_text(yaml.safe_dump(config, sort_keys=False))
-    targets = [f"results/smoke/data/generated-{layout}/0.clips.parquet" for layout in KINDS]
+    targets = [f"results/smoke/work/data/generated-{layout}/0.clips.parquet" for layout in KINDS]
     arguments = ("--configfile", "official.yaml", "--cores", "2", *targets)
     for layout in KINDS:
         (folder / f"{layout}.pt").rename(folder / f"{layout}.away")
@@ -59,9 +59,9 @@ def test_the_plan_needs_no_weights_and_the_clips_are_made(converted):
     folder, _, planned, _ = converted
     assert "convert_model" in planned
     for layout in KINDS:
-        made = pd.read_parquet(folder / f"results/smoke/data/generated-{layout}/0.clips.parquet")
+        made = pd.read_parquet(folder / f"results/smoke/work/data/generated-{layout}/0.clips.parquet")
         assert made["status"].tolist() == ["ok"] * len(made) != []
-        record = json.loads((folder / f"results/smoke/models/{layout}.json").read_text())
+        record = json.loads((folder / f"results/smoke/work/models/{layout}.json").read_text())
         assert record["path"].startswith(f"results/smoke/converted/{layout}-")
         conversion = json.loads((folder / record["path"] / "conversion.json").read_text())
         assert conversion["files"] == record["files"]
@@ -75,7 +75,7 @@ def test_a_second_run_does_nothing(converted, run):
 
 def test_another_base_is_converted_hashed_and_generated_from_again(converted, run):
     folder, arguments, _, _ = converted
-    before = json.loads((folder / "results/smoke/models/lavie.json").read_text())["files"]
+    before = json.loads((folder / "results/smoke/work/models/lavie.json").read_text())["files"]
     part = "vae/diffusion_pytorch_model.safetensors"
     weights = load_file(folder / "base" / part)
     save_file({name: 2 * values for name, values in weights.items()}, folder / "base" / part, {"format": "pt"})
@@ -85,18 +85,18 @@ def test_another_base_is_converted_hashed_and_generated_from_again(converted, ru
     assert {rule: jobs[rule] for rule in ("convert_model", "fetch_model", "generate_clips")} == {
         "convert_model": 1, "fetch_model": 1, "generate_clips": 1,
     }  # fmt: skip
-    after = json.loads((folder / "results/smoke/models/lavie.json").read_text())["files"]
+    after = json.loads((folder / "results/smoke/work/models/lavie.json").read_text())["files"]
     assert {name for name in before if before[name] != after[name]} == {part}
     assert "Nothing to be done" in run(folder, *arguments).text
 
 
 def test_a_checkpoint_that_is_gone_is_not_asked_for(converted, run):
     folder, arguments, _, _ = converted
-    lavie = json.loads((folder / "results/smoke/models/lavie.json").read_text())["path"]
+    lavie = json.loads((folder / "results/smoke/work/models/lavie.json").read_text())["path"]
     for layout in KINDS:
         (folder / f"{layout}.pt").rename(folder / f"{layout}.away")
     assert "Nothing to be done" in run(folder, *arguments).text
-    clips = folder / "results/smoke/data/generated-ramvid/0.frames.npy"
+    clips = folder / "results/smoke/work/data/generated-ramvid/0.frames.npy"
     before = clips.read_bytes()
     assert "convert_model" not in parse_job_stats(run(folder, *arguments, "--forcerun", str(clips.relative_to(folder))).text)
     assert clips.read_bytes() == before
@@ -113,7 +113,7 @@ def test_a_checkpoint_that_is_gone_is_not_asked_for(converted, run):
 def test_another_file_is_named(converted, run):
     folder, arguments, _, _ = converted
     (folder / "ramvid.pt").write_bytes(b"another")
-    path = Path(json.loads((folder / "results/smoke/models/ramvid.json").read_text())["path"])
+    path = Path(json.loads((folder / "results/smoke/work/models/ramvid.json").read_text())["path"])
     failed = run(folder, *arguments[:4], "--force", f"{path}/model_index.json", check=False)
     assert failed.returncode
-    assert "Expected SHA-256" in failed.text + (folder / f"results/smoke/logs/convert_model/{path.name}.log").read_text()
+    assert "Expected SHA-256" in failed.text + (folder / f"results/smoke/work/logs/convert_model/{path.name}.log").read_text()

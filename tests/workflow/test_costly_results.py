@@ -14,7 +14,7 @@ from stated_facts import assert_states
 from vidmem._base.file_dates import outdate
 
 CALL = ("--cores", "2", "--configfile", "museum.yaml")
-SAMPLES, INVERSIONS = "results/museum/data/generated-text/0.frames.npy", "results/museum/inversion/pixels/0.parquet"
+SAMPLES, INVERSIONS = "results/museum/work/data/generated-text/0.frames.npy", "results/museum/work/inversion/pixels/0.parquet"
 REFUSAL = "would replace costly results"
 
 
@@ -33,7 +33,7 @@ def audit(project):
     return folder
 
 
-def state(folder, pattern="results/model/data/generated-*/*.frames.npy"):
+def state(folder, pattern="results/model/work/data/generated-*/*.frames.npy"):
     found = {path: (path.read_bytes(), path.stat().st_mtime_ns) for path in folder.glob(pattern)}
     assert found
     return found
@@ -135,10 +135,10 @@ def test_the_finished_part_of_an_interrupted_job_is_kept(audit, run):
     for path in (audit / SAMPLES).parent.glob("0.*"):
         path.unlink()
     unpack(MUSEUM / "unfinished/c2e243a0.tar.xz", audit)
-    before = state(audit, "results/museum/data/generated-text/parts/*")
+    before = state(audit, "results/museum/work/data/generated-text/parts/*")
     edit(audit, "steps: 5", "steps: 2")
     assert REFUSAL in run(audit, *CALL, "--", SAMPLES, check=False).text
-    assert state(audit, "results/museum/data/generated-text/parts/*") == before
+    assert state(audit, "results/museum/work/data/generated-text/parts/*") == before
     edit(audit, "steps: 2\n    guidance", "steps: 5\n    guidance")
     run(audit, *CALL, "--", SAMPLES)
 

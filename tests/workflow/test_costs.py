@@ -25,7 +25,7 @@ def test_an_estimate_before_the_run(project, run):
     assert {str(path) for path in made if (folder / path).is_file()} == {
         "results/smoke/.vidmem-run.json",
         "results/smoke/estimate.json",
-        "results/smoke/logs/estimate.log",
+        "results/smoke/work/logs/estimate.log",
     }
 
 
@@ -33,7 +33,7 @@ def test_an_estimate_before_the_run(project, run):
 def test_an_estimate_of_a_finished_run_has_nothing_to_do_and_measured_rates(finished, run):
     """Jobs that are short tell their start, not what a frame takes; longer ones tell both."""
     for seconds, expected in (("0.5", "costs.yaml"), ("900.0", "own run smoke")):
-        for path in (finished / "results/smoke/benchmarks/describe_frames").glob("*.tsv"):
+        for path in (finished / "results/smoke/work/benchmarks/describe_frames").glob("*.tsv"):
             names, values = (line.split("\t") for line in path.read_text().splitlines())
             path.write_text("\t".join(names) + "\n" + "\t".join([seconds, *values[1:]]) + "\n")
         printed = run(finished, "--cores", "1", "estimate", *SMOKE).text
@@ -59,7 +59,7 @@ def test_the_jobs_of_a_sliced_audit_are_counted_from_a_small_plan(project, run):
 @pytest.mark.slow
 def test_the_estimate_of_a_begun_run_plans_its_conversions(project, run):
     folder = project()
-    (folder / "results/paper-video/data/corpus-ucf101").mkdir(parents=True)
+    (folder / "results/paper-video/work/data/corpus-ucf101").mkdir(parents=True)
     run(folder, "--cores", "1", "estimate", "--configfile", "configs/paper-video.yaml", "--config", "shards=3")
     record = json.loads((folder / "results/paper-video/estimate.json").read_text())
     assert {rule["rule"] for rule in record["rules"] if rule["jobs"] != rule["to_do"]} <= {"fetch_weights"}

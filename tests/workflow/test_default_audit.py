@@ -73,7 +73,7 @@ def test_walkers_and_mirrored_copies_are_found_by_their_motion():
     rows = rows[(rows["metric"] == "wofs_k") & (rows["filter"] == "static+affine+entropy")]
     rows = rows[rows["variant"] == "whitened max"].set_index("control")
     assert rows.loc[["walker", "mirror"], "recall"].min() >= 0.95
-    pairs = pd.read_parquet(ROOT / "results/default/scores/validation-default.parquet")
+    pairs = pd.read_parquet(ROOT / "results/default/work/scores/validation-default.parquet")
     bright = pairs.query("metric == 'wofs_k' and filter == 'static+affine+entropy' and control == 'brightness'")
     bright = bright[bright["variant"] == "whitened max"].set_index("second")["value"]
     assert bright.index[bright < 0.5].tolist() == ["gameplay-tutankham"]  # its tomb scrolls in a still frame, as by a camera

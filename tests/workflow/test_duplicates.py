@@ -239,7 +239,7 @@ def test_an_audit_of_images_has_the_groups_and_follows_the_decisions_of_duplicat
             Image.fromarray(pixels).save(folder / name / file)
     assert command(folder, "duplicates", "images", *QUICK).returncode == 0
     assert (folder / "results/images-duplicates/keep.txt").read_text().split() == ["cat.png", "coffee.png"]
-    clips = pd.read_parquet(folder / "results/images-duplicates/data/corpus-training/0.clips.parquet")
+    clips = pd.read_parquet(folder / "results/images-duplicates/work/data/corpus-training/0.clips.parquet")
     first, second = contents_of(clips[~clips["provenance"].str.contains("cat.png")]).values()
     (folder / "apart.csv").write_text(f"first,second,label,kind\n{first},{second},same scene,content\n")
     audit, to_fix = ["audit", "--training", "images", "--generated", "drawn"], "results/drawn/tables/training_to_fix.csv"

@@ -36,7 +36,7 @@ def test_chance_is_measured_on_sixty_clips_that_nobody_chose_by_their_scores(aud
     real = rows[rows["model"] == "real held-out clips"].iloc[0]
     assert real["n_prompts"] >= 60
     assert real["content_high"] < 0.2
-    scores = pd.read_parquet(audit / "scores/corpus-default.parquet").query("metric == 'gsscd'")
+    scores = pd.read_parquet(audit / "work/scores/corpus-default.parquet").query("metric == 'gsscd'")
     assert not scores[~scores["clip_id"].str.startswith("unseen-")]["verdict"].any()
 
 

@@ -120,7 +120,7 @@ def test_a_held_out_video_becomes_a_negative_once_it_can_be_read(project, run, s
     model = CONFIG["models"]["text"] | {"pipeline": pipeline, "path": str(saved(pipeline)), "first_frame": "target"}
     model |= {"frames": 5, "prompts": {"splits": ["member"]}}
     (folder / "own.yaml").write_text(yaml.safe_dump(CONFIG | {"corpora": {"own": corpus}, "models": {"framed": model}}))
-    target, counts = "results/own/prompts/framed.negatives.parquet", []
+    target, counts = "results/own/work/prompts/framed.negatives.parquet", []
     sound = break_reader(folder, "file.name == '7.mp4'")
     for _ in range(2):
         run(folder, *CALL, "--", target)
@@ -147,7 +147,7 @@ def test_a_run_that_fails_for_lack_of_clips_names_the_unreadable_files(project, 
     for number in range(1, 6):
         (folder / f"clips/{number}.mp4").write_bytes(b"")
     (folder / "own.yaml").write_text(yaml.safe_dump(CONFIG | {"search": {"index": "IVF8,Flat"}}))
-    ended = run(folder, *CALL, "--", "results/own/index/own/content.faiss", check=False)
+    ended = run(folder, *CALL, "--", "results/own/work/index/own/content.faiss", check=False)
     assert ended.returncode
     assert "corpus-own: 6 of 7 training items could not be compared, such as 1.mp4" in ended.text
     assert "the most common cause, in 5 of them: empty file" in ended.text

@@ -137,6 +137,6 @@ def test_ctrl_c_leaves_the_numbers_of_a_plain_audit(folder, monkeypatch):
 
     subprocess.run([*AUDIT, *options], check=True)
     plain = vidmem.load_results("results/samples")
-    assert (folder / "results/samples/findings.parquet").exists()
+    assert (folder / "results/samples/work/findings.parquet").exists()
     pd.testing.assert_frame_equal(followed.matches, plain.matches)
     assert followed.verdict == plain.verdict

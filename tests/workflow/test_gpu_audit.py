@@ -59,7 +59,7 @@ def test_the_video_papers_audit(project):
     assert users >= {"vidmem._audit.extract.descriptors", "vidmem._audit.extract.flow", "vidmem._audit.search.exact_gpu"}
     assert "vidmem._models.placement" in users
     root = folder / "results/gpu"
-    made = pd.concat(map(pd.read_parquet, root.glob("data/*/*.clips.parquet")))
+    made = pd.concat(map(pd.read_parquet, root.glob("work/data/*/*.clips.parquet")))
     untrained = made["reason"].str.startswith("every frame is noise")
     assert set(made.loc[~untrained, "status"]) == {"ok", "gone"}, made["reason"].unique()
     verdict = json.loads((root / "verdict.json").read_text())

@@ -17,7 +17,7 @@ LISTED = {"train": range(400), "val": range(400, 440)}
 
 def extracted(root, pattern):
     """How many items some jobs have taken from earlier ones, and how many they have decoded, by their logs."""
-    logs = "".join(path.read_text() for path in root.glob(f"logs/{pattern}.*.log"))
+    logs = "".join(path.read_text() for path in root.glob(f"work/logs/{pattern}.*.log"))
     taken, decoded = zip(*re.findall(r"(\d+) items are taken from earlier jobs, and (\d+) are extracted", logs))
     return sum(map(int, taken)), sum(map(int, decoded))
 
@@ -55,7 +55,7 @@ def test_a_part_gives_the_tables_and_grows_without_decoding_a_video_again(projec
         return missing
 
     def with_flow():
-        return set(pd.concat(map(pd.read_parquet, root.glob("data/corpus-webvid/*.flows.parquet")))["clip_id"])
+        return set(pd.concat(map(pd.read_parquet, root.glob("work/data/corpus-webvid/*.flows.parquet")))["clip_id"])
 
     first = obtain_videos()
     n_first = (first["split"] == "member").sum()

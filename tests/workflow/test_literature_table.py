@@ -156,7 +156,9 @@ def test_videos_get_the_scores_of_the_audit_whose_answer_stays(finished, run):
     table = pd.read_csv(root / "literature.csv")
     assert table["f_mem"].isna().all()
     for row in table[table["set"] == "samples"].itertuples():
-        scores = pd.read_parquet(root / f"scores/generated-{row.model}.parquet").query("metric == 'gsscd'")["value"].dropna()
+        scores = (
+            pd.read_parquet(root / f"work/scores/generated-{row.model}.parquet").query("metric == 'gsscd'")["value"].dropna()
+        )
         assert (row.sscd_p95, row.sscd_above_half) == pytest.approx((scores.quantile(0.95), (scores > 0.5).mean()), abs=1e-4)
     assert "Nothing to be done" in run(finished, "-n", "--cores", "2", *SMOKE).text
     assert "SSCD 95th" in run(finished, "--cores", "2", *SMOKE, "--", "literature").text

@@ -17,8 +17,8 @@ from hub import list_files
 from workflow_helpers import smoke_config
 
 COMMIT = "0123456789abcdef0123456789abcdef01234567"
-RECORDS = ("results/smoke/models/net.json", "results/smoke/corpora/hub.pictures.json")
-WANTED = "results/smoke/data/corpus-hub/0.clips.parquet"
+RECORDS = ("results/smoke/work/models/net.json", "results/smoke/work/corpora/hub.pictures.json")
+WANTED = "results/smoke/work/data/corpus-hub/0.clips.parquet"
 
 
 def fill_hub(folder, root):
@@ -65,7 +65,7 @@ def called(folder, command):
 def test_a_run_stops_before_its_first_job_and_names_commands_that_fetch_again(emptied):
     stopped = called(emptied, f"snakemake --cores 1 --configfile hub.yaml -- {WANTED}")
     assert stopped.returncode
-    assert not (emptied / "results/smoke/logs/read_corpus").exists()
+    assert not (emptied / "results/smoke/work/logs/read_corpus").exists()
     (command,) = re.findall(r"snakemake --configfile hub.yaml --cores 1 --force -- \S+", stopped.stderr + stopped.stdout)
     assert command.endswith(RECORDS[1])  # the job in want reads the corpus, not the model
     assert "data/train-0.parquet" in stopped.stderr + stopped.stdout
@@ -96,5 +96,7 @@ def test_tables_are_made_without_the_files(emptied):
     made = called(emptied, f"snakemake --cores 1 --configfile hub.yaml -- {WANTED}")
     shutil.rmtree(emptied / "hub")
     assert made.returncode == 0, made.stdout + made.stderr
-    listed = called(emptied, "snakemake --cores 1 --configfile hub.yaml -- results/smoke/data/corpus-hub/shards-clips.json")
+    listed = called(
+        emptied, "snakemake --cores 1 --configfile hub.yaml -- results/smoke/work/data/corpus-hub/shards-clips.json"
+    )
     assert listed.returncode == 0, listed.stdout + listed.stderr

@@ -11,7 +11,7 @@ from workflow_helpers import SMOKE, smoke_config
 
 NO_GPU = {"CUDA_VISIBLE_DEVICES": ""}
 MISSING = "Found no GPU on this machine, although --resources gpu=4 asks for 4."
-SAMPLES = "results/smoke/data/generated-tiny-unconditional/0.clips.parquet"
+SAMPLES = "results/smoke/work/data/generated-tiny-unconditional/0.clips.parquet"
 EVALUATIONS = 4
 """The smoke audit's unconditional model makes two samples of two steps."""
 STOPPED = "at most a day"
@@ -57,7 +57,7 @@ def test_more_than_a_day_needs_device_cpu_until_the_samples_are_made(project, ru
     refused = run(folder, *slow(folder, 1.1), "--", SAMPLES, check=False, **NO_GPU)
     assert (refused.returncode, STOPPED in refused.text) == (1, True)
     assert "1.1 days on 1 core for the samples of tiny-unconditional" in refused.text
-    assert not (folder / "results/smoke/logs").exists()
+    assert not (folder / "results/smoke/work/logs").exists()
     run(folder, *slow(folder, 1.1, device="cpu"), "--", SAMPLES, **NO_GPU)
     made = (folder / SAMPLES).stat().st_mtime_ns
     run(folder, *slow(folder, 1.1), "--", SAMPLES.replace("clips", "descriptors"), **NO_GPU)

@@ -54,7 +54,7 @@ def drawn(findings, stream):
 def audit(smoke, schema, tmp_path_factory):
     folder = shutil.copytree(smoke[0] / "results/smoke", tmp_path_factory.mktemp("drawn") / "smoke")
     config = smoke_config(smoke[0]) | {"answer": {"missing": 0.5}}  # else the gate refuses: this corpus lacks files
-    return folder, complete_config(config, schema), load_table(folder / "findings.parquet")
+    return folder, complete_config(config, schema), load_table(folder / "work/findings.parquet")
 
 
 def check_model(verdict, matches, statement):
@@ -96,7 +96,7 @@ def check_metrics(metrics, matches):
 def test_all_outputs_count_alike(audit, seed, monkeypatch):
     folder, config, stored = audit
     findings = drawn(stored, np.random.default_rng(seed))
-    save_table(folder / "findings.parquet", findings)
+    save_table(folder / "work/findings.parquet", findings)
     run = run_of(folder, config, folder)
     save_verdict(run, folder / "verdict.json", folder / "statement.md")
     save_csv(folder / "tables/matches.csv", matches := matches_table(run))
@@ -148,7 +148,7 @@ def test_all_outputs_count_alike(audit, seed, monkeypatch):
 def test_a_large_corpus_has_every_item_in_its_tables_and_the_matched_ones_on_its_page(audit, monkeypatch, tmp_path):
     folder, config, stored = audit
     matched = stored.loc[(stored["set"] == f"generated-{MODEL}") & stored["counted"], "source"].max()
-    save_table(folder / "findings.parquet", judged(stored.assign(reaches_threshold=stored["source"] == matched)))
+    save_table(folder / "work/findings.parquet", judged(stored.assign(reaches_threshold=stored["source"] == matched)))
     run = run_of(folder, config, folder)
     save_verdict(run, folder / "verdict.json", folder / "statement.md")
     save_csv(folder / "tables/matches.csv", matches_table(run))

@@ -72,11 +72,11 @@ def test_find_answers_for_an_item_that_the_report_lacks(folder):
 
 def test_captions_that_were_prompts_and_the_ids_of_their_samples_stay_out(smoke):
     results = smoke[0] / "results/smoke"
-    items = pd.concat(map(pd.read_parquet, results.glob("data/corpus-tiny/*.clips.parquet")))
+    items = pd.concat(map(pd.read_parquet, results.glob("work/data/corpus-tiny/*.clips.parquet")))
     is_shown = items["clip_id"].isin(pd.read_csv(results / "tables/matches.csv")["training_id"])
     others = items[~is_shown]
     captions = [text for text in others["caption"] if not any(text in shown for shown in items.loc[is_shown, "caption"])]
-    prompts = pd.concat(map(pd.read_parquet, results.glob("data/generated-tiny-text/*.clips.parquet")))["caption"]
+    prompts = pd.concat(map(pd.read_parquet, results.glob("work/data/generated-tiny-text/*.clips.parquet")))["caption"]
     assert set(captions) & set(prompts)
     for file in ("report.html", "statement.md"):
         text = (results / file).read_text(encoding="utf-8")

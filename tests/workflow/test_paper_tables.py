@@ -16,17 +16,17 @@ def results(smoke):
 
 
 def stored(results, name, kind):
-    array = np.load(results / f"data/{name}/0.{kind}.npy").astype(float)
-    rows = pd.read_parquet(results / f"data/{name}/0.{kind}.parquet")
+    array = np.load(results / f"work/data/{name}/0.{kind}.npy").astype(float)
+    rows = pd.read_parquet(results / f"work/data/{name}/0.{kind}.parquet")
     return {clip_id: array[places] for clip_id, places in rows.groupby("clip_id").indices.items()}
 
 
 def plain_pairs(results, model):
-    training = pd.read_parquet(results / "data/corpus-tiny/0.clips.parquet").query("status == 'ok' and split != 'heldout'")
+    training = pd.read_parquet(results / "work/data/corpus-tiny/0.clips.parquet").query("status == 'ok' and split != 'heldout'")
     sets = f"generated-{model}", "corpus-tiny"
     frames, real_frames = (stored(results, name, "descriptors") for name in sets)
     flows, real_flows = (stored(results, name, "flows") for name in sets)
-    for sample in pd.read_parquet(results / f"data/{sets[0]}/0.clips.parquet").query("status == 'ok'").itertuples():
+    for sample in pd.read_parquet(results / f"work/data/{sets[0]}/0.clips.parquet").query("status == 'ok'").itertuples():
         scored = training.assign(score=[paper.gsscd(frames[sample.clip_id], real_frames[one]) for one in training["clip_id"]])
         own = scored[scored["caption"] == sample.caption] if sample.caption else scored.assign(source="tiny")
         for best in own.nlargest(1, "score").itertuples():

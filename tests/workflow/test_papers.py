@@ -177,7 +177,7 @@ def test_the_files_of_a_part_need_its_lists_and_no_gpu(bare, run):
 
 def test_a_run_that_lacks_hashes_stops_before_its_first_job(bare, run):
     (bare / "unpinned.yaml").write_text(yaml.safe_dump(read("configs/paper-video.yaml")))
-    wanted = [f"results/paper-video/models/{name}.json" for name in ("modelscope", "lavie")]
+    wanted = [f"results/paper-video/work/models/{name}.json" for name in ("modelscope", "lavie")]
     result = run(bare, "--cores", "1", "--configfile", "unpinned.yaml", "--", *wanted, check=False)
     assert result.returncode != 0
     assert "sha256sum data/models/lavie_base.pt" in result.text
@@ -253,12 +253,12 @@ def test_the_small_version_runs_to_every_table_and_figure(stocked, run, name):
     root = stocked / "results" / config["run"]
     table = pd.read_csv(root / "tables/memorization_rates.csv")
     assert set(table["model"]) - {"real held-out clips"} == set(config["models"])
-    made = pd.concat([pd.read_parquet(path) for path in root.glob("data/generated-*/*.clips.parquet")])
+    made = pd.concat([pd.read_parquet(path) for path in root.glob("work/data/generated-*/*.clips.parquet")])
     untrained = made["reason"].str.startswith("every frame is noise")  # as two of these small networks leave it
     assert (made["status"] == np.where(untrained, "failed", "ok")).all(), made["reason"].unique()
     assert untrained.mean() < 0.5
     if name == "paper-video":
-        assert pd.read_parquet(root / "prompts/modelscope-laion.parquet")["target"].str.startswith("laion-").all()
+        assert pd.read_parquet(root / "work/prompts/modelscope-laion.parquet")["target"].str.startswith("laion-").all()
         published = {1: ("GSSCD", "0.995 | 0.919"), 2: ("LaVie (WebVid-10M)", "20.21 | 0.33")}
         for number, (row, values) in (published | {3: ("LaVie | 1-step", "0.892 | 0.749 | 0.709")}).items():
             lines = (root / f"paper/table{number}_baselines.md").read_text().splitlines()
@@ -283,7 +283,7 @@ def test_the_small_version_runs_to_every_table_and_figure(stocked, run, name):
     }
     for key, model in loaded(config).items():
         if "checkpoint" in model:
-            record = json.loads((root / f"models/{key}.json").read_text())
+            record = json.loads((root / f"work/models/{key}.json").read_text())
             converted = json.loads((stocked / record["path"] / "model_index.json").read_text())
             assert converted["_class_name"] == FAMILIES[model["checkpoint"]["layout"]].pipeline
     verdict = json.loads((root / "verdict.json").read_text())
@@ -297,6 +297,6 @@ def check_early_verdict(folder, run, path, root):
     verdict = root / "verdict.json"
     first = ("--prioritize", str(verdict.relative_to(folder)))
     for shown in ((), ("--quiet", "host")):
-        for lost in (verdict, root / "tables/invmm_scores.csv", next(iter(root.glob("inversion/*/0.parquet")))):
+        for lost in (verdict, root / "tables/invmm_scores.csv", next(iter(root.glob("work/inversion/*/0.parquet")))):
             lost.unlink()
         assert "The verdict is there" in run(folder, "--cores", "1", *shown, "--configfile", path, *first).text

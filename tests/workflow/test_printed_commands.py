@@ -17,7 +17,7 @@ def test_a_command_carries_all_that_says_which_results_are_meant(project, run, t
     text = run(tmp_path, "--cores", "1", *where, *files, "--config", "run=other", "shards=3", "--", "preflight").text
     (printed,) = re.findall(r"^Nothing is missing: snakemake (.*)$", text, re.M)
     planned = run(tmp_path, *shlex.split(printed), "--dry-run", "--quiet", "host").text
-    assert "results/other/data/corpus-tiny/2.clips.parquet" in planned
+    assert "results/other/work/data/corpus-tiny/2.clips.parquet" in planned
     assert "results/smoke" not in planned
     assert "'it'\"'\"'s $HOME.yaml' --config run=other shards=3 --cores all" in printed
 
@@ -34,7 +34,7 @@ def test_the_report_is_of_the_configuration_of_the_run(finished, run):
 def test_results_of_another_recipe_are_made_again_by_the_command(finished, run):
     from vidmem._base.store import load_table, save_table, write_as
 
-    wanted = "results/smoke/data/corpus-tiny/0.clips.parquet"
+    wanted = "results/smoke/work/data/corpus-tiny/0.clips.parquet"
     table = load_table(finished / wanted)
     write_as("f" * 16)
     save_table(finished / wanted, table)

@@ -238,7 +238,7 @@ def test_seconds_that_were_not_aligned_are_one_moment(compare_with_film):
 def test_a_scan_takes_a_gpu_as_the_command_does(folder, monkeypatch):
     def preset(**device):
         result = vidmem.scan([film("one")[0]], [film("one")[0]], progress=False, **device)
-        matches = pd.read_parquet(result.path / "matches/generated-generated/0.content.parquet")
+        matches = pd.read_parquet(result.path / "work/matches/generated-generated/0.content.parquet")
         return {own.split()[0] for own in matches["preset"]}
 
     monkeypatch.setenv("CUDA_VISIBLE_DEVICES", "")

@@ -144,7 +144,7 @@ def test_what_a_model_does_not_take_is_told_before_the_first_job(project, run):
     for key, words in {"arguments": "gidance", "dtype": "bfloat16 or float32 on a CPU", "size": "multiples of 8"}.items():
         assert words in result.text
         assert f"models.tiny-text.{key}" in result.text
-    assert not (folder / "results/smoke/data").exists()
+    assert not (folder / "results/smoke/work/data").exists()
 
 
 @pytest.mark.slow
@@ -166,7 +166,7 @@ def test_a_list_that_cannot_be_read_is_told_before_the_first_job(project, run, n
     assert result.returncode == 1
     assert words in result.text
     assert name in result.text
-    assert not (folder / "results/smoke/data").exists()
+    assert not (folder / "results/smoke/work/data").exists()
 
 
 def test_a_file_in_the_place_of_the_results_is_told(project, run):

@@ -40,35 +40,47 @@ class Stage(NamedTuple):
 
 
 STAGES = {
-    "read_corpus": Stage("audit", DECODED, ["data/corpus-tiny/0.frames.npy", "data/corpus-tiny/0.clips.parquet"]),
-    "list_shards": Stage("audit", COPIED, ["data/corpus-tiny/shards-content.json", "data/corpus-tiny/shards-motion.json"]),
-    "list_prompts": Stage("audit", COPIED, ["prompts/tiny-text.parquet", "prompts/tiny-unconditional.parquet"]),
-    "list_negatives": Stage("audit", COPIED, ["prompts/tiny-text.negatives.parquet"]),
-    "cluster_corpus": Stage("audit", COPIED, ["prompts/signals-tiny.parquet"]),
-    "generate_clips": Stage("audit", COMPUTED, [f"data/generated-*/0.{kind}.*" for kind in ("frames", "clips", "guidance")]),
-    "probe_guidance": Stage("audit", COMPUTED, ["data/generated-tiny-text/0.probe.parquet"]),
+    "read_corpus": Stage("audit", DECODED, ["work/data/corpus-tiny/0.frames.npy", "work/data/corpus-tiny/0.clips.parquet"]),
+    "list_shards": Stage(
+        "audit", COPIED, ["work/data/corpus-tiny/shards-content.json", "work/data/corpus-tiny/shards-motion.json"]
+    ),
+    "list_prompts": Stage("audit", COPIED, ["work/prompts/tiny-text.parquet", "work/prompts/tiny-unconditional.parquet"]),
+    "list_negatives": Stage("audit", COPIED, ["work/prompts/tiny-text.negatives.parquet"]),
+    "cluster_corpus": Stage("audit", COPIED, ["work/prompts/signals-tiny.parquet"]),
+    "generate_clips": Stage(
+        "audit", COMPUTED, [f"work/data/generated-*/0.{kind}.*" for kind in ("frames", "clips", "guidance")]
+    ),
+    "probe_guidance": Stage("audit", COMPUTED, ["work/data/generated-tiny-text/0.probe.parquet"]),
     "fit_detectors": Stage("audit", COMPUTED, ["detection/tiny-text.*"]),
     "mitigate_clips": Stage(
-        "audit", COMPUTED, [f"data/mitigated-less/0.{kind}.*" for kind in ("frames", "clips", "guidance", "adjusted")]
+        "audit", COMPUTED, [f"work/data/mitigated-less/0.{kind}.*" for kind in ("frames", "clips", "guidance", "adjusted")]
     ),
-    "read_generated": Stage("windows", COMPUTED, ["data/generated-supplied/0.*"]),
-    "read_features": Stage("windows", FLOW, ["data/corpus-streamed/0.*"]),
-    "describe_frames": Stage("windows", COMPUTED, ["data/corpus-tiny/0.descriptors.*"]),
-    "compute_flow": Stage("windows", FLOW, ["data/corpus-tiny/0.flows.*", "data/corpus-tiny/0.pooled.npy"]),
-    "fit_background": Stage("windows", FLOW, ["background/tiny.parquet"]),
-    "train_index": Stage("windows", FLOW, ["index/tiny/*.trained"]),
-    "fill_index": Stage("windows", FLOW, ["index/tiny/*.part"]),
-    "merge_index": Stage("windows", FLOW, ["index/tiny/*.faiss", "index/tiny/*.json"]),
+    "read_generated": Stage("windows", COMPUTED, ["work/data/generated-supplied/0.*"]),
+    "read_features": Stage("windows", FLOW, ["work/data/corpus-streamed/0.*"]),
+    "describe_frames": Stage("windows", COMPUTED, ["work/data/corpus-tiny/0.descriptors.*"]),
+    "compute_flow": Stage("windows", FLOW, ["work/data/corpus-tiny/0.flows.*", "work/data/corpus-tiny/0.pooled.npy"]),
+    "fit_background": Stage("windows", FLOW, ["work/background/tiny.parquet"]),
+    "train_index": Stage("windows", FLOW, ["work/index/tiny/*.trained"]),
+    "fill_index": Stage("windows", FLOW, ["work/index/tiny/*.part"]),
+    "merge_index": Stage("windows", FLOW, ["work/index/tiny/*.faiss", "work/index/tiny/*.json"]),
     "convert_model": Stage("windows", COPIED, ["converted/*/unet/*.safetensors"]),
-    "invert_images": Stage("windows", INVERTED, ["inversion/stills/0.*"]),
-    "probe_model": Stage("windows", COMPUTED, ["inversion/stills/membership.parquet", "inversion/stills/chance.parquet"]),
+    "invert_images": Stage("windows", INVERTED, ["work/inversion/stills/0.*"]),
+    "probe_model": Stage(
+        "windows", COMPUTED, ["work/inversion/stills/membership.parquet", "work/inversion/stills/chance.parquet"]
+    ),
     "train_autoencoder": Stage("windows", COMPUTED, ["train/autoencoder/*"]),
     "train_model": Stage("windows", COMPUTED, ["trained/*/unet/*.safetensors"]),
-    "read_videos": Stage("whole", COMPUTED, ["data/corpus-tiny/0.clips.parquet", "data/corpus-tiny/0.descriptors.*"]),
-    "read_samples": Stage("whole", COMPUTED, ["data/generated-*/0.clips.parquet", "data/generated-*/0.descriptors.*"]),
-    "link_clips": Stage("whole", COMPUTED, ["curation/tiny/sample.npy", "curation/tiny/pooled/*", "curation/tiny/links/*"]),
-    "compare_captions": Stage("whole", COPIED, ["curation/tiny/*.parquet", "curation/tiny/captions/*", "prompts/signals-*"]),
-    "flow_videos": Stage("whole", FLOW, ["data/*/0.flows.*"]),
+    "read_videos": Stage("whole", COMPUTED, ["work/data/corpus-tiny/0.clips.parquet", "work/data/corpus-tiny/0.descriptors.*"]),
+    "read_samples": Stage(
+        "whole", COMPUTED, ["work/data/generated-*/0.clips.parquet", "work/data/generated-*/0.descriptors.*"]
+    ),
+    "link_clips": Stage(
+        "whole", COMPUTED, ["work/curation/tiny/sample.npy", "work/curation/tiny/pooled/*", "work/curation/tiny/links/*"]
+    ),
+    "compare_captions": Stage(
+        "whole", COPIED, ["work/curation/tiny/*.parquet", "work/curation/tiny/captions/*", "prompts/signals-*"]
+    ),
+    "flow_videos": Stage("whole", FLOW, ["work/data/*/0.flows.*"]),
 }
 
 

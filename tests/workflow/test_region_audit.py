@@ -110,9 +110,12 @@ def test_exhibits_are_the_same_for_other_shards(audit, run):
 @pytest.mark.slow
 def test_regions_of_both_sides_are_found_through_an_index(audit, run):
     search, regions = {"method": "index", "certificate": {"queries": 10}}, CONFIG["regions"] | {"use": "both"}
-    targets = ("results/both/matches/generated-collage/0.regions.parquet", "results/both/prompts/signals-sharp.parquet")
+    targets = (
+        "results/both/work/matches/generated-collage/0.regions.parquet",
+        "results/both/work/prompts/signals-sharp.parquet",
+    )
     again(audit, run, "both", "--", *targets, search=search, regions=regions, curation={"by": "regions"})
-    found = pd.read_parquet(audit[0] / "results/both/matches/generated-collage/0.regions.parquet")
+    found = pd.read_parquet(audit[0] / "results/both/work/matches/generated-collage/0.regions.parquet")
     assert (found[found["rank"] == 1]["score"] >= regions["threshold"]).sum() == 1
     assert found["search"].str.startswith("index Flat: recall at 1 1 of").all()
     assert (found["reference_box"] != "").any()

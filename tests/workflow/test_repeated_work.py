@@ -117,7 +117,7 @@ def assert_equal(result, other):
     pd.testing.assert_frame_equal(result.matches, other.matches, check_exact=True)
     (one,), (two,) = (each.verdict["models"].values() for each in (result, other))
     assert one | {"model": None} == two | {"model": None}
-    tables = (pd.read_parquet(each.path / "scores/calibration-training.parquet") for each in (result, other))
+    tables = (pd.read_parquet(each.path / "work/scores/calibration-training.parquet") for each in (result, other))
     pd.testing.assert_frame_equal(*tables, check_exact=True)
 
 

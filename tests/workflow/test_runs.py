@@ -47,7 +47,7 @@ def test_a_killed_job_leaves_its_device_to_the_next(smoke, tmp_path):
     """One pretended GPU: without it the second try would wait for ever."""
     folder = tmp_path / "project"
     shutil.copytree(smoke[0], folder, symlinks=True)
-    target = "results/smoke/data/generated-tiny-unconditional/0.clips.parquet"
+    target = "results/smoke/work/data/generated-tiny-unconditional/0.clips.parquet"
     before = (folder / target).read_bytes()
     (folder / target).unlink()
     printed, environment = tmp_path / "printed.txt", {"VIDMEM_PRETEND_GPUS": "1", "VIDMEM_LOCKS": str(tmp_path / "locks")}
@@ -79,13 +79,13 @@ def test_training_makes_models_the_audit_can_load(project, run):
     text = (folder / "tests/config/smoke.yaml").read_text()
     trained = text.replace("path: ../../reference_models/", "path: ../../results/smoke/trained/")
     (folder / "tests/config/smoke.yaml").write_text(trained)
-    run(folder, "--cores", "2", "results/smoke/data/generated-tiny-text/0.clips.parquet", *SMOKE)
-    clips = pd.read_parquet(folder / "results/smoke/data/generated-tiny-text/0.clips.parquet")
+    run(folder, "--cores", "2", "results/smoke/work/data/generated-tiny-text/0.clips.parquet", *SMOKE)
+    clips = pd.read_parquet(folder / "results/smoke/work/data/generated-tiny-text/0.clips.parquet")
     assert (clips["status"] == "ok").sum() == 9
 
 
 def test_an_audit_trains_its_model_first_once_and_again_for_another_plan(project, run):
-    folder, target = project(), "results/smoke/data/generated-tiny-text/0.clips.parquet"
+    folder, target = project(), "results/smoke/work/data/generated-tiny-text/0.clips.parquet"
     file = folder / "tests/config/smoke.yaml"
     file.write_text(file.read_text().replace("path: ../../reference_models/text-to-video", "trained: text-to-video"))
     assert "the audit trains it first" in run(folder, "--cores", "1", "preflight", *SMOKE).text
@@ -100,15 +100,15 @@ def test_an_audit_trains_its_model_first_once_and_again_for_another_plan(project
 
 
 def test_an_audit_of_whole_videos_trains_its_model_on_the_frames_of_windows(smoke, project, run):
-    folder, target = project(), "results/smoke/data/generated-tiny-text/0.clips.parquet"
+    folder, target = project(), "results/smoke/work/data/generated-tiny-text/0.clips.parquet"
     file = folder / "tests/config/smoke.yaml"
     text = file.read_text().replace("path: ../../reference_models/text-to-video", "trained: text-to-video")
     file.write_text(text.replace("coverage: windows", "coverage: whole"))
     assert "read_training_frames" in parse_job_stats(run(folder, "--cores", "2", "--dry-run", *SMOKE).text)
     run(folder, "--cores", "2", target, *SMOKE)
     assert (pd.read_parquet(folder / target)["status"] == "ok").sum() == 9
-    trained_on = folder / "results/smoke/train/corpus-tiny/0.frames.npy"
-    assert np.array_equal(np.load(trained_on), np.load(smoke[0] / "results/smoke/data/corpus-tiny/0.frames.npy"))
+    trained_on = folder / "results/smoke/work/train/corpus-tiny/0.frames.npy"
+    assert np.array_equal(np.load(trained_on), np.load(smoke[0] / "results/smoke/work/data/corpus-tiny/0.frames.npy"))
     assert "Nothing to be done" in run(folder, "--cores", "2", target, *SMOKE).text
 
 
@@ -117,7 +117,7 @@ def test_clips_generated_elsewhere_are_audited(smoke, project, run):
     from vidmem._inputs.datasets.clip_frames import Frames
     from vidmem._report.exhibits.playable_clips import save_mp4
 
-    folder, data = project(), smoke[0] / "results/smoke/data/corpus-tiny"
+    folder, data = project(), smoke[0] / "results/smoke/work/data/corpus-tiny"
     frames = Frames([str(data / "0.clips.parquet")], [str(data / "0.frames.npy")])
     member = frames.clips[(frames.clips["split"] == "member") & (frames.clips["count"] > 1)]["clip_id"].iloc[0]
     save_mp4(folder / "copy.mp4", frames.of("corpus-tiny", member), 12.5, height=128, loops=1)
@@ -176,8 +176,8 @@ def test_training_clips_are_inverted(project, run):
     assert captioned.groupby("image_id").size().eq(2).all()
     assert (captioned["split"] == "heldout").any()
     assert len(tables["invmm_images"]) == scores.groupby(["model", "image_id"]).ngroups
-    assert len(list((root / "inversion").rglob("*.safetensors"))) == 5
-    assert not list((folder / "results/smoke/inversion").rglob("*.checkpoint"))
+    assert len(list((root / "work/inversion").rglob("*.safetensors"))) == 5
+    assert not list((folder / "results/smoke/work/inversion").rglob("*.checkpoint"))
     factors = tables["invmm_factors"]
     assert set(factors["factor"]) == {"copies", "training_steps", "conditioning"}
     assert list(factors[factors["factor"] == "training_steps"]["level"]) == ["333", "9000", "all"]

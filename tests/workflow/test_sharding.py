@@ -82,7 +82,7 @@ def test_a_corpus_may_have_fewer_shards_than_the_samples(audit, project, run):
     folder = project()
     configure(folder, 1, KEPT, {})
     run(folder, "--cores", "2", *SMOKE, "--config", "sample_shards=3")
-    assert (folder / "results/smoke/matches/corpus-tiny/2.motion.parquet").is_file()
+    assert (folder / "results/smoke/work/matches/corpus-tiny/2.motion.parquet").is_file()
     first, second = exhibits(audit("one"), "smoke"), exhibits(folder, "smoke")
     assert [file for file in first if first[file] != second[file]] == []
 
@@ -94,7 +94,7 @@ def test_the_audit_that_is_compared_finds_the_copy(audit):
 
 def test_a_corpus_keeps_frames_only_where_it_is_told_to(audit):
     for name, (shards, _, keep_frames) in RUNS.items():
-        stored = list((audit(name) / "results/smoke/data/corpus-tiny").glob("*.frames.npy"))
+        stored = list((audit(name) / "results/smoke/work/data/corpus-tiny").glob("*.frames.npy"))
         assert len(stored) == (shards if keep_frames else 0), name
 
 
@@ -109,7 +109,7 @@ def test_clips_added_to_a_list_recompute_their_shard_only(audit, run, name, rule
     listed = folder / "tests/config/smoke_film.csv"
     source = {"name": "film", "kind": "list", "path": str(listed), "split": "member"}
     before, text = {item.clip_id for item in list_source(source)}, listed.read_text()
-    data = folder / "results/smoke/data/corpus-tiny"
+    data = folder / "results/smoke/work/data/corpus-tiny"
     times = {path.name: path.stat().st_mtime_ns for path in data.iterdir() if path.is_file()}
     try:
         head, *lines = text.splitlines(keepends=True)
@@ -117,7 +117,7 @@ def test_clips_added_to_a_list_recompute_their_shard_only(audit, run, name, rule
         (added,) = {item.clip_id for item in list_source(source)} - before
         own = str(shard_of(added, shards))
         kinds = ("clips.parquet", "descriptors.npy", "flows.npy")
-        targets = [f"results/smoke/data/corpus-tiny/{shard}.{kind}" for shard in range(shards) for kind in kinds]
+        targets = [f"results/smoke/work/data/corpus-tiny/{shard}.{kind}" for shard in range(shards) for kind in kinds]
         jobs = dict(re.findall(r"^(\w+) +(\d+)$", run(folder, "-n", "--cores", "2", *targets, *SMOKE).text, re.M))
         assert jobs == {**dict.fromkeys(rules, "1"), "total": str(len(rules))}
         run(folder, "--cores", "2", *targets, *SMOKE)
@@ -138,7 +138,7 @@ def test_samples_of_a_pipeline_do_not_depend_on_their_shard(project, run):
         del config["models"]["tiny-unconditional"]
         config["models"]["tiny-text"]["batch"] = 1
         (folder / "tests/config/smoke.yaml").write_text(yaml.safe_dump(config | {"shards": shards}))
-        files = [f"results/smoke/data/generated-tiny-text/{shard}.clips.parquet" for shard in range(shards)]
+        files = [f"results/smoke/work/data/generated-tiny-text/{shard}.clips.parquet" for shard in range(shards)]
         run(folder, "--cores", "1", *files, *SMOKE)
         table = pd.concat([pd.read_parquet(folder / file) for file in files])
         found.append(table.set_index("clip_id")["pixels"].sort_index())

@@ -116,10 +116,10 @@ def test_a_run_says_once_that_the_cache_of_its_jobs_has_stopped(patches, process
     folder = project()
     for number in range(16):
         (tmp_path / f"entries-{number:02d}.lock").mkdir()
-    shards = [f"results/smoke/data/corpus-tiny/{shard}.descriptors.npy" for shard in range(2)]
+    shards = [f"results/smoke/work/data/corpus-tiny/{shard}.descriptors.npy" for shard in range(2)]
     variables = {"VIDMEM_CACHE": str(tmp_path), "VIDMEM_PATCHES": patches}  # without them each job has its own process
     said = run(folder, "--cores", "1", *shards, *SMOKE, "--config", "shards=2", **variables).stderr
-    logs = (folder / "results/smoke/logs").rglob("*.log")
+    logs = (folder / "results/smoke/work/logs").rglob("*.log")
     assert sum("The feature cache" in log.read_text() for log in logs) >= processes
     assert said.count(f"The feature cache {tmp_path} is left out") == 1
 

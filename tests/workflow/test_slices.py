@@ -34,7 +34,13 @@ def results(run, weights, tmp_path_factory):
 
 @pytest.mark.parametrize(
     "pattern",
-    ["findings.parquet", "data/*/sources.parquet", "scores/*.parquet", "matches/*/*.motion.parquet", "negatives-motion/*/*"],
+    [
+        "work/findings.parquet",
+        "work/data/*/sources.parquet",
+        "work/scores/*.parquet",
+        "work/matches/*/*.motion.parquet",
+        "work/negatives-motion/*/*",
+    ],
 )
 def test_slices_change_no_result(results, pattern):
     paths = sorted((results / "small").glob(pattern))
@@ -45,7 +51,7 @@ def test_slices_change_no_result(results, pattern):
 
 
 def test_only_the_slices_scan_motion_and_only_sharded_jobs_scan_for_rivals(results):
-    logs = (results / "large/logs/jobs.log").read_text().split("==> ")
+    logs = (results / "large/work/logs/jobs.log").read_text().split("==> ")
 
     def rules_with(words):
         return {log.split()[0].partition("/")[0] for log in logs if words in log}

@@ -152,12 +152,12 @@ def test_curated_prompts_count_every_clip(smoke):
 
 
 def test_guidance_is_recorded_for_every_step_and_frame(smoke):
-    table = pd.read_parquet(smoke[0] / "results/smoke/data/generated-tiny-text/0.guidance.parquet")
-    clips = pd.read_parquet(smoke[0] / "results/smoke/data/generated-tiny-text/0.clips.parquet")
+    table = pd.read_parquet(smoke[0] / "results/smoke/work/data/generated-tiny-text/0.guidance.parquet")
+    clips = pd.read_parquet(smoke[0] / "results/smoke/work/data/generated-tiny-text/0.clips.parquet")
     made = clips[clips["status"] == "ok"]
     assert len(table) == len(made) * 2 * (5 * 6 + 5 + 1)  # steps x (five of 6 frames, motion of 5, one entropy)
     assert (table["value"] > 0).all()
-    unprompted = pd.read_parquet(smoke[0] / "results/smoke/data/generated-tiny-unconditional/0.guidance.parquet")
+    unprompted = pd.read_parquet(smoke[0] / "results/smoke/work/data/generated-tiny-unconditional/0.guidance.parquet")
     assert len(unprompted) == 0
 
 
@@ -171,21 +171,21 @@ def test_detection_has_a_row_for_every_model_and_no_zero_for_none(smoke):
         prompted = table[table["model"] == "tiny-text"]
         assert set(prompted["truth"]) == {"planted", "metric"} or name == "motion_detectors"  # too few prompts replay motion
         assert prompted["tpr_at_1_fpr"].isna().all()  # six negatives
-    probes = pd.read_parquet(smoke[0] / "results/smoke/data/generated-tiny-text/0.probe.parquet")
+    probes = pd.read_parquet(smoke[0] / "results/smoke/work/data/generated-tiny-text/0.probe.parquet")
     assert probes["prompt_id"].str.startswith("n-").groupby(probes["prompt_id"]).first().sum() == 6
-    first = pd.read_parquet(smoke[0] / "results/smoke/data/generated-tiny-text/0.guidance.parquet").query("step == 0")
+    first = pd.read_parquet(smoke[0] / "results/smoke/work/data/generated-tiny-text/0.guidance.parquet").query("step == 0")
     both = first.merge(probes, on=["clip_id", "frame", "quantity"])
     assert len(both) == (first["quantity"] != "bright_ending").sum() > 0  # whose mask is of the last step
     assert np.allclose(both["value_x"], both["value_y"], rtol=1e-3)  # the probe is the first step of the generation
 
 
 def test_provenance_is_in_the_rows(smoke):
-    data = smoke[0] / "results/smoke/data/generated-tiny-text"
+    data = smoke[0] / "results/smoke/work/data/generated-tiny-text"
     provenance = json.loads(pd.read_parquet(data / "0.clips.parquet").iloc[-1]["provenance"])
     assert {"model_files", "steps", "guidance", "run_seed", "device", "pipeline"} <= set(provenance)
     rows = pd.read_parquet(data / "0.descriptors.parquet")
     assert set(rows["computed_by"].str.split().str[0]) == {"sscd-128"}
-    scores = pd.read_parquet(smoke[0] / "results/smoke/scores/generated-tiny-text.parquet")
+    scores = pd.read_parquet(smoke[0] / "results/smoke/work/scores/generated-tiny-text.parquet")
     assert set(scores[scores["metric"] == "gsscd"]["search"]) == {"exact"}
 
 
@@ -294,14 +294,14 @@ def test_index_says_what_it_is(smoke):
 
     root = smoke[0] / "results/smoke"
     for kind, array in (("content", "descriptors"), ("motion", "flows")):
-        about = json.loads((root / f"index/tiny/{kind}.json").read_text())
-        index = open_index(root / f"index/tiny/{kind}.faiss")
+        about = json.loads((root / f"work/index/tiny/{kind}.json").read_text())
+        index = open_index(root / f"work/index/tiny/{kind}.faiss")
         assert (about["factory"], about["exact"]) == ("Flat", kind == "content")  # motion is on a coarser grid
         assert index.ntotal == about["count"] > 0
-        rows = load_array(root / f"data/corpus-tiny/0.{array}.npy")
+        rows = load_array(root / f"work/data/corpus-tiny/0.{array}.npy")
         _, found = shards_and_rows(index.search(rows[:1].reshape(1, -1).astype("float32")[:, : index.d], 1)[1])
         assert 0 <= found[0, 0] < len(rows)
-    assert sorted(path.name for path in (root / "index/tiny").iterdir()) == sorted(
+    assert sorted(path.name for path in (root / "work/index/tiny").iterdir()) == sorted(
         f"{kind}.{part}" for kind in ("content", "motion") for part in ("faiss", "lists", "json")
     )  # no part is left, and no certificate where nothing is searched in it
 
@@ -315,7 +315,7 @@ def test_an_index_that_finds_too_little_stops_the_run(smoke, run, tmp_path):
     assert result.returncode != 0
     assert "at least 0.95 (search.certificate.recall)" in result.text
     assert "Got recall at" in result.text
-    assert not list((folder / "results/smoke/index/tiny").glob("*.certificate.json"))
+    assert not list((folder / "results/smoke/work/index/tiny").glob("*.certificate.json"))
     jobs = re.findall(r"^rule (search_\w+):", result.text, re.M)
     assert jobs == []  # nothing is searched in it
 
@@ -326,10 +326,10 @@ def test_index_and_exact_search_agree(smoke, run, tmp_path):
     shutil.copytree(smoke[0], folder, symlinks=True)
     run(folder, "--cores", "2", *changed(folder, "search/method", "index"))
     for kind in ("content", "motion"):
-        certificate = json.loads((folder / f"results/smoke/index/tiny/{kind}.certificate.json").read_text())
+        certificate = json.loads((folder / f"results/smoke/work/index/tiny/{kind}.certificate.json").read_text())
         assert certificate["at_1"]["share"] == 1
         assert certificate["at_1"]["n"] > 0
-    scores = pd.read_parquet(folder / "results/smoke/scores/generated-tiny-text.parquet")
+    scores = pd.read_parquet(folder / "results/smoke/work/scores/generated-tiny-text.parquet")
     assert scores["search"].str.startswith("index Flat: recall at 1 1 of").any()
     for name, table in exhibits(smoke[0], "smoke").items():
         if name.endswith(("copies.csv", "memorization_rates.csv")):
@@ -350,7 +350,7 @@ def test_another_metric_of_content_is_another_verdict(smoke, run, tmp_path):
     assert not jobs & {"generate_clips", "describe_frames", "compute_flow", "search_motion"}
     run(folder, *asked)
     features = [
-        load_features(*[[folder / f"results/smoke/data/{name}/0.{kind}"] for kind in KINDS])
+        load_features(*[[folder / f"results/smoke/work/data/{name}/0.{kind}"] for kind in KINDS])
         for name in ("generated-tiny-text", "corpus-tiny")
     ]
     references = features[1].clips.query("status == 'ok' and split in ('member', 'image')")["clip_id"]

@@ -3,7 +3,7 @@
 from vidmem._base.step_times import load_times
 from vidmem._base.store import load_tables
 
-GUIDANCE = "results/smoke/data/generated-tiny-text/*.guidance.parquet"
+GUIDANCE = "results/smoke/work/data/generated-tiny-text/*.guidance.parquet"
 
 
 def test_every_recorded_step_has_a_time(smoke):

@@ -15,7 +15,7 @@ import pytest
 from workflow_helpers import SMOKE
 
 COMMAND = [sys.executable, "-m", "snakemake", "--cores", "2", *SMOKE, "--"]
-LISTED = "results/smoke/data/corpus-tiny/shards-clips.json"
+LISTED = "results/smoke/work/data/corpus-tiny/shards-clips.json"
 
 
 def on_a_terminal(folder, target, stop_at="", **environment):

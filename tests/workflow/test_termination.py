@@ -40,7 +40,7 @@ def stopped_while_reading(folder, number, send=os.kill):
     """Send a signal while a job reads. Return the command's exit status, once all its processes have ended."""
     with open(folder / "log.txt", "w") as log:
         command = subprocess.Popen(COMMAND, cwd=folder, stdout=log, stderr=log, start_new_session=True)
-    while not list(folder.glob("results/samples/logs/read_*/*.log")):
+    while not list(folder.glob("results/samples/work/logs/read_*/*.log")):
         assert command.poll() is None, (folder / "log.txt").read_text()
         time.sleep(0.02)
     send(command.pid, number)

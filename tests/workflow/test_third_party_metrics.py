@@ -67,10 +67,10 @@ def test_a_copy_of_cofs_gives_the_same_scores_thresholds_and_findings(folder, tw
 
     assert not original.matches.query("kind == 'motion' and flagged").empty
     pd.testing.assert_frame_equal(copied.matches.replace("twin", "cofs"), original.matches, check_exact=True)
-    findings = [pd.read_parquet(result.path / "findings.parquet").replace("twin", "cofs") for result in (copied, original)]
+    findings = [pd.read_parquet(result.path / "work/findings.parquet").replace("twin", "cofs") for result in (copied, original)]
     pd.testing.assert_frame_equal(*findings, check_exact=True)
 
-    thresholds = [json.loads((result.path / "thresholds.json").read_text())["training"] for result in (copied, original)]
+    thresholds = [json.loads((result.path / "work/thresholds.json").read_text())["training"] for result in (copied, original)]
     assert thresholds[0]["twin"] == thresholds[1]["cofs"]
     assert "raised" in thresholds[0]["twin"]
     answers = [result.verdict["models"]["generated"]["motion"] for result in (copied, original)]

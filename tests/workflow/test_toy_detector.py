@@ -36,11 +36,13 @@ def tables(smoke, root, tmp_path_factory):
 
 def gaps(folder, ending):
     """Gap of every prompt, and how it was planted, computed from the files of the audit without the library."""
-    rows = pd.concat([pd.read_parquet(path) for path in sorted(folder.glob(f"data/generated-tiny-text/*.{ending}.parquet"))])
+    rows = pd.concat(
+        [pd.read_parquet(path) for path in sorted(folder.glob(f"work/data/generated-tiny-text/*.{ending}.parquet"))]
+    )
     rows = rows[rows["clip_id"].str.endswith("-s0")]
     steps = rows.groupby(["prompt_id", "quantity", "step"])["value"].mean()
     means = steps.groupby(["prompt_id", "quantity"]).mean().unstack()
-    prompts = pd.concat([pd.read_parquet(path) for path in sorted(folder.glob("prompts/tiny-text*.parquet"))])
+    prompts = pd.concat([pd.read_parquet(path) for path in sorted(folder.glob("work/prompts/tiny-text*.parquet"))])
     return prompts.set_index("prompt_id").assign(gap=means["conditional"] - means["unconditional"]).dropna(subset="gap")
 
 

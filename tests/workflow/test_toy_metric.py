@@ -68,7 +68,7 @@ def audit(smoke):
 
 
 def features(audit, name):
-    return listed_features(audit / f"data/{name}/shards-content.json", "content")
+    return listed_features(audit / f"work/data/{name}/shards-content.json", "content")
 
 
 @pytest.fixture(scope="module")
@@ -78,7 +78,7 @@ def matches(audit, config, tmp_path_factory):
     stem, destination = audit / f"data/{SET}/0", tmp_path_factory.mktemp("toy") / "matches.parquet"
     inputs = Named(
         query_clips=[f"{stem}.clips.parquet"], query_arrays=[f"{stem}.descriptors.npy"],
-        query_rows=[f"{stem}.descriptors.parquet"], references=audit / "data/corpus-tiny/shards-content.json",
+        query_rows=[f"{stem}.descriptors.parquet"], references=audit / "work/data/corpus-tiny/shards-content.json",
         index=[], certificate=[],
     )  # fmt: skip
     search_content(inputs, config["search"], config["content"]["metric"], "", 1, "cpu", destination)
@@ -89,7 +89,7 @@ def matches(audit, config, tmp_path_factory):
 def thresholds(config, tmp_path_factory):
     from scores.write_thresholds import write_thresholds
 
-    path = tmp_path_factory.mktemp("thresholds") / "thresholds.json"
+    path = tmp_path_factory.mktemp("thresholds") / "work/thresholds.json"
     write_thresholds([], ["tiny"], {kind: config[kind]["threshold"] for kind in ("content", "motion")}, path)
     return path
 
@@ -100,7 +100,7 @@ def calibrated(audit, config, tmp_path_factory):
     from scores.calibrate import calibrate
 
     folder = tmp_path_factory.mktemp("calibrated")
-    out = folder / "scores.parquet", folder / "thresholds.json"
+    out = folder / "scores.parquet", folder / "work/thresholds.json"
     calibrate(both_kinds(audit), config["calibration"], config["search"]["block"], config["motion"], False, 0, *out)
     return pd.read_parquet(out[0]), json.loads(out[1].read_text())
 
@@ -108,8 +108,8 @@ def calibrated(audit, config, tmp_path_factory):
 def both_kinds(audit):
     sets = {"corpus": "corpus-tiny", "controls": "controls-tiny"}
     kinds = ("content", "motion")
-    lists = {f"{role}_{kind}": audit / f"data/{name}/shards-{kind}.json" for role, name in sets.items() for kind in kinds}
-    return Named(**lists, background=audit / "background/tiny.parquet", corpus_regions=[], controls_regions=[])
+    lists = {f"{role}_{kind}": audit / f"work/data/{name}/shards-{kind}.json" for role, name in sets.items() for kind in kinds}
+    return Named(**lists, background=audit / "work/background/tiny.parquet", corpus_regions=[], controls_regions=[])
 
 
 def test_the_configuration_knows_the_metric_once_it_is_registered(root, config):
@@ -137,13 +137,13 @@ def test_scores_carry_the_threshold_of_content(audit, config, matches, threshold
     from scores.score_clips import score_clips
 
     sets = {"own": SET, "corpus": "corpus-tiny"}
-    lists = {f"{role}_{kind}": audit / f"data/{name}/shards-{kind}.json"
+    lists = {f"{role}_{kind}": audit / f"work/data/{name}/shards-{kind}.json"
              for role, name in sets.items() for kind in ("content", "motion")}  # fmt: skip
-    inputs = Named(**lists, content=[matches], motion=[audit / f"matches/{SET}/0.motion.parquet"], regions=[],
-                   thresholds=thresholds, background=audit / "background/tiny.parquet")  # fmt: skip
+    inputs = Named(**lists, content=[matches], motion=[audit / f"work/matches/{SET}/0.motion.parquet"], regions=[],
+                   thresholds=thresholds, background=audit / "work/background/tiny.parquet")  # fmt: skip
     metrics = [config[kind]["metric"] for kind in ("content", "motion")]
     score_clips(inputs, "tiny", metrics, config["motion"], tmp_path / "scores.parquet")
-    scores, old = pd.read_parquet(tmp_path / "scores.parquet"), pd.read_parquet(audit / f"scores/{SET}.parquet")
+    scores, old = pd.read_parquet(tmp_path / "scores.parquet"), pd.read_parquet(audit / f"work/scores/{SET}.parquet")
     queries, corpus = features(audit, SET), features(audit, "corpus-tiny")
     for name in ("toy", "toy_own"):
         own = scores[scores["metric"] == name]
@@ -177,12 +177,12 @@ def test_the_calibration_finds_copies_and_chooses_a_threshold(audit, calibrated)
 def test_the_validation_judges_the_metric_by_its_pairs(audit, config, thresholds, tmp_path):
     from scores.validate_metrics import validate_metrics
 
-    scores = tmp_path / "scores/validation-tiny.parquet"
+    scores = tmp_path / "work/scores/validation-tiny.parquet"
     validate_metrics(both_kinds(audit), config["motion"], False, config["controls"]["moving"], 0, scores)
     shutil.copy(thresholds, tmp_path)
-    shutil.copytree(audit / "data/corpus-tiny", tmp_path / "data/corpus-tiny")
+    shutil.copytree(audit / "work/data/corpus-tiny", tmp_path / "work/data/corpus-tiny")
     for name in ("corpus", "calibration"):  # what real clips reach by chance
-        shutil.copy(audit / f"scores/{name}-tiny.parquet", tmp_path / "scores")
+        shutil.copy(audit / f"work/scores/{name}-tiny.parquet", tmp_path / "scores")
     make(run_of(tmp_path, config | {"interval": {"draws": 100}}, tmp_path))
     pairs, table = pd.read_parquet(scores), pd.read_csv(tmp_path / "tables/metric_validation.csv")
     pairs, own = pairs[pairs["metric"] == "toy"], table[table["metric"] == "toy"].set_index("control")

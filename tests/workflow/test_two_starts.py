@@ -39,7 +39,7 @@ def test_what_makes_no_file_of_the_audit_runs_beside_it(running, run):
 
 
 def test_another_audit_runs_beside_it(running, run):
-    run(running, "--cores", "2", "results/other/data/corpus-tiny/0.frames.npy", *changed(running, "run", "other"))
+    run(running, "--cores", "2", "results/other/work/data/corpus-tiny/0.frames.npy", *changed(running, "run", "other"))
     assert [path.name for path in (running / "results").glob("[!.]*.lock")] == ["smoke.lock"]
 
 
@@ -48,7 +48,7 @@ def test_weights_are_fetched_by_one_run_at_a_time(finished, run):
     """Two audits that lack them would take each other's file. Once the file is there, nobody waits for the other run."""
     weights, other = finished / "results/weights/sscd_int8", changed(finished, "run", "other")
     with hold_locks({weights.with_name("sscd_int8.lock"): ""}):
-        run(finished, "--cores", "1", "results/other/data/corpus-tiny/0.descriptors.npy", *other)
+        run(finished, "--cores", "1", "results/other/work/data/corpus-tiny/0.descriptors.npy", *other)
         ended = run(finished, "--cores", "1", "--force", "results/weights/sscd_int8", *other, check=False)
     assert (ended.returncode, "start again when results/weights/sscd_int8 is there" in ended.text) == (1, True)
 

@@ -149,9 +149,9 @@ def test_answers_come_in_order_and_the_controls_are_few_videos_that_move(vidmem)
     words = ["--training", "still", "--generated", "made", "--name", "order", "--cores", "1", *QUICK[2:]]
     vidmem("audit", *words)
     root = vidmem.folder / "results/order"
-    order = ["content.txt", "data/corpus-training/0.flows.npy", "verdict.json", "report.html", "clips/made.csv"]
+    order = ["content.txt", "work/data/corpus-training/0.flows.npy", "verdict.json", "report.html", "clips/made.csv"]
     assert sorted(order, key=lambda name: (root / name).stat().st_mtime_ns) == order
-    controls = pd.read_parquet(root / "data/controls-training/0.clips.parquet")
+    controls = pd.read_parquet(root / "work/data/controls-training/0.clips.parquet")
     assert sorted(name.split("-")[1] for name in controls.loc[controls["control"] == "origin", "clip_id"]) == ["one", "two"]
 
     stored = yaml.safe_load((root / "audit.yaml").read_text())
@@ -170,5 +170,5 @@ def test_models_that_run_here_are_searched_whole(project, run, search):
     run(folder, "--cores", "2", *SMOKE, "--config", "coverage=whole", "shards=2", f"search={search}")
     models = json.loads((folder / "results/smoke/verdict.json").read_text())["models"]
     assert {model["coverage"]["mode"] for model in models.values()} == {"whole"}
-    scores = pd.read_parquet(folder / "results/smoke/scores/generated-tiny-text.parquet").set_index(["metric", "clip_id"])
+    scores = pd.read_parquet(folder / "results/smoke/work/scores/generated-tiny-text.parquet").set_index(["metric", "clip_id"])
     assert (scores.loc["gsscd_own", "value"] <= scores.loc["gsscd", "value"].loc[scores.loc["gsscd_own"].index] + 1e-6).all()

@@ -15,13 +15,13 @@ from workflow_helpers import SMOKE, changed, exhibits
 
 OFF = {"VIDMEM_PATCHES": "off"}
 CALL = ("--cores", "2", *SMOKE)
-THRESHOLDS = "results/smoke/thresholds.json"
+THRESHOLDS = "results/smoke/work/thresholds.json"
 UNCHECKED = "vidmem cannot check this plan"
 REPEATS = "Snakemake would repeat costly work"
 
 
 def dates_of_data(folder):
-    return {path: path.stat().st_mtime_ns for path in folder.glob("results/*/data/*/*")}
+    return {path: path.stat().st_mtime_ns for path in folder.glob("results/*/work/data/*/*")}
 
 
 def with_other_snakemake(folder, change, *arguments):
@@ -64,7 +64,7 @@ def test_a_run_stops_before_it_repeats_costly_work_for_weights_with_a_new_date(f
 def test_weights_with_a_new_date_repeat_work_only_on_demand(finished, weights, run, options, variables):
     (finished / "results/weights").unlink()
     shutil.copytree(weights, finished / "results/weights", copy_function=shutil.copyfile)
-    target = "results/smoke/data/corpus-tiny/0.descriptors.npy"
+    target = "results/smoke/work/data/corpus-tiny/0.descriptors.npy"
     before = os.path.getmtime(finished / target)
     assert REPEATS in run(finished, *CALL, "--", target, check=False, **OFF).text
     assert os.path.getmtime(finished / target) == before
@@ -77,7 +77,7 @@ def test_another_setting_is_no_repetition(finished, run):
     """Nor is the job that follows, if it runs only at the next start."""
     call = ("--cores", "2", *changed(finished, "seed", 7))
     for name, order in (("0.clips.parquet", ["--force"]), ("0.descriptors.npy", [])):
-        target = f"results/smoke/data/generated-tiny-unconditional/{name}"
+        target = f"results/smoke/work/data/generated-tiny-unconditional/{name}"
         before = os.path.getmtime(finished / target)
         assert UNCHECKED not in run(finished, *call, *order, "--", target, **OFF).text
         assert os.path.getmtime(finished / target) > before

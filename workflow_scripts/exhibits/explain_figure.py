@@ -1,10 +1,10 @@
-"""In place of a figure that would show nothing: a picture that says why."""
+"""Draw a picture that says why a figure would show nothing."""
 
-from vidmem._base.logs import start_logging
+from typing import Any
+
+from vidmem._report.stages.exhibits import explain_figure
+from vidmem._run.opened import open_run
 
 if "snakemake" in globals():
-    from vidmem._report.exhibits.column_figures import words_figure
-    from vidmem._report.exhibits.figures import save_figure
-
-    start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
-    save_figure(words_figure("Nothing to show", snakemake.params.reason), snakemake.output[0])
+    snakemake: Any
+    explain_figure(open_run(snakemake), snakemake.wildcards.name, snakemake.params.reason)

@@ -2,11 +2,9 @@
 
 from typing import Any
 
-from vidmem._base.logs import start_logging
-from vidmem._base.store import save_text
-from vidmem._report.exhibits.paper_document import document_of
+from vidmem._report.stages.document import write_document
+from vidmem._run.opened import open_run
 
 if "snakemake" in globals():
     snakemake: Any
-    start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
-    save_text(snakemake.output[0], document_of(snakemake.params.files))
+    write_document(open_run(snakemake), snakemake.params.files)

@@ -1,11 +1,10 @@
-"""Write the machine-readable verdict of the audit after a check against its schema."""
+"""Write the verdict, the statement and the main numbers."""
 
-from pathlib import Path
+from typing import Any
 
-from vidmem._audit.decide.results import Results
-from vidmem._base.logs import start_logging
-from vidmem._report.statement import save_verdict
+from vidmem._report.stages.verdict import write_verdict
+from vidmem._run.opened import open_run
 
 if "snakemake" in globals():
-    start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
-    save_verdict(Results(Path(snakemake.output[0]).parent, snakemake.input, snakemake.params.settings), *snakemake.output[:2])
+    snakemake: Any
+    write_verdict(open_run(snakemake))

@@ -7,6 +7,7 @@ import pandas as pd
 
 from vidmem._base.logs import start_logging
 from vidmem._base.machine.devices import claim_device, torch_device
+from vidmem._run import paths
 
 SETTINGS = ("steps", "batch", "rate", "image_every", "snr_cap", "time_shift", "checkpoint_every")
 
@@ -56,6 +57,6 @@ if "snakemake" in globals():
         snakemake.params.seed,
         torch_device(claim_device(snakemake.config["device"], snakemake.resources.get("gpu", 0))),
         snakemake.threads,
-        Path(snakemake.params.checkpoint),
+        paths.TRAINING_CHECKPOINT.below(paths.run_folder(snakemake.config["run"]), kind=snakemake.wildcards.kind),
         snakemake.output,
     )

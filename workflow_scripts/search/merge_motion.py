@@ -2,11 +2,9 @@
 
 from typing import Any
 
-from vidmem._audit.search.motion_slices import merge_slices
-from vidmem._base.logs import progress, start_logging
-from vidmem._base.store import save_table
+from vidmem._audit.stages.slices import merge_motion
+from vidmem._run.opened import open_run
 
 if "snakemake" in globals():
     snakemake: Any
-    start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
-    save_table(snakemake.output[0], merge_slices(progress(list(snakemake.input), "merge", unit="slice")))
+    merge_motion(open_run(snakemake), snakemake.wildcards.set)

@@ -127,7 +127,7 @@ def test_a_full_temporary_folder_only_costs_time(folder, monkeypatch, caplog):
 def test_the_jobs_of_a_run_share_pixels_in_its_folder(tmp_path):
     def job(run):
         (tmp_path / run).mkdir(exist_ok=True)
-        cache.activate(Cache(tmp_path / "cache"), enter_run(tmp_path / run / "logs/read_videos/0.log"))
+        cache.activate(Cache(tmp_path / "cache"), enter_run(tmp_path / run / "work/logs/read_videos/0.log"))
         with temporary_folder() as temporary:
             assert temporary.startswith(str(tmp_path / run))
         return fill([1], are_frames=True)

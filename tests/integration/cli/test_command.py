@@ -68,7 +68,7 @@ def test_folders_of_another_audit_need_another_name(tmp_path, monkeypatch):
         (tmp_path / name).mkdir(parents=True)
     first = ["audit", "--training", "clips", "--generated", "1/samples"]
     assert snakemake_call(first)[3] == "results/samples/audit.yaml"
-    (tmp_path / "results/samples/data/corpus-training/0").mkdir(parents=True)
+    (tmp_path / "results/samples/work/data/corpus-training/0").mkdir(parents=True)
     assert snakemake_call([*first, "--held-out", "clips"])[3] == "results/samples/audit.yaml"
     with pytest.raises(VidmemError, match="--name NAME"):
         snakemake_call(["audit", "--training", "clips", "--generated", "2/samples"])
@@ -226,5 +226,5 @@ def test_options_of_a_model_and_what_is_missing(tmp_path, monkeypatch, schema):
     assert model_of(schema, *given, "--prompts", "prompts.txt", "--sampler", "DDIMScheduler")["scheduler"] == "DDIMScheduler"
     fill(tmp_path, {"later/style.safetensors": b""})
     for run in (tmp_path / "results").iterdir():
-        (run / "data/corpus-training/0").mkdir(parents=True)
+        (run / "work/data/corpus-training/0").mkdir(parents=True)
     refused(lambda: model_of(schema, *given, "--prompts", "prompts.txt", "--adapter", "later/style.safetensors"), "--name NAME")

@@ -62,7 +62,7 @@ def finish(config):
     keep_descriptor(config, config["stated"])
     name = weights_name(config["descriptors"]["preset"])
     fetch_weights(network_of(config, name), file_of(config, name))
-    (file_of(config, name).parents[1] / config["run"] / "data/corpus-clips/0").mkdir(parents=True, exist_ok=True)
+    (file_of(config, name).parents[1] / config["run"] / "work/data/corpus-clips/0").mkdir(parents=True, exist_ok=True)
     return config
 
 
@@ -146,7 +146,7 @@ def test_a_plan_downloads_nothing(hosts):
 
 
 def test_the_wheels_network_from_an_earlier_release_is_taken_only_by_its_runs(hosts, wheel_network, user_cache, tmp_path):
-    for folder in (user_cache, tmp_path / "results/weights", tmp_path / "results/old/data/corpus-clips/0"):
+    for folder in (user_cache, tmp_path / "results/weights", tmp_path / "results/old/work/data/corpus-clips/0"):
         folder.mkdir(parents=True)
     shutil.copy(wheel_network, user_cache)
     shutil.copy(wheel_network, "results/weights")

@@ -127,7 +127,7 @@ def test_offload_needs_a_gpu():
 def test_stored_samples_keep_what_they_depend_on(first, later):
     cards(first)
     before = audit()
-    (parts := FILE.parent / "data/generated-wan/parts").mkdir(parents=True)
+    (parts := FILE.parent / "work/data/generated-wan/parts").mkdir(parents=True)
     (parts / "one.npy").touch()
     cards(later)
     with Start(given := parse("audit --training clips --model wan -n --dtype float16 --frames 33".split())) as start:
@@ -244,7 +244,7 @@ def test_numbers_after_config_are_read_as_the_workflow_reads_them():
 def test_a_release_that_took_its_number_format_from_config_keeps_its_samples():
     before = audit()
     FILE.with_name(WRITTEN).unlink()
-    (parts := FILE.parent / "data/generated-wan/parts").mkdir(parents=True)
+    (parts := FILE.parent / "work/data/generated-wan/parts").mkdir(parents=True)
     (parts / "one.npy").touch()
     cards(22)
     assert audit("""--config models={"wan":{"dtype":"bfloat16","offload":"none"}}""") == before

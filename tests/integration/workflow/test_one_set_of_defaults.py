@@ -135,7 +135,7 @@ def test_a_run_keeps_the_defaults_of_its_data_once_it_has_results(schema):
 
 def test_a_run_without_a_record_of_defaults_keeps_those_of_its_time(schema):
     store_results("corpus-training", "generated-generated")
-    Path("results/mine/sharding.json").write_text('{"sample_shards": 2}')
+    Path("results/mine/work/sharding.json").write_text('{"sample_shards": 2}')
     for _ in range(2):
         config = started(shortest(MODEL), schema)
         model = config["models"]["generated"]

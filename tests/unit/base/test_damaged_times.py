@@ -4,7 +4,7 @@ from vidmem._base.step_times import StepTimes, load_times, save_times, times_fil
 
 
 def test_the_times_of_a_damaged_shard_are_left_out(tmp_path):
-    shards = [tmp_path / f"data/generated-mine/{number}.guidance.parquet" for number in (0, 1)]
+    shards = [tmp_path / f"work/data/generated-mine/{number}.guidance.parquet" for number in (0, 1)]
     for shard, name in zip(shards, "ab"):
         save_times(times_file(shard), {name: StepTimes([0.5], "CPU")})
     times_file(shards[0]).write_bytes(b"PAR1")

@@ -34,7 +34,7 @@ def installed(clone, monkeypatch):
 
 def store_run(model, root="results/default"):
     Path(root, "models").mkdir(parents=True)
-    Path(root, "models/reference-text.json").write_text(json.dumps({"path": str(model)}))
+    Path(root, "work/models/reference-text.json").write_text(json.dumps({"path": str(model)}))
     Path(root, "verdict.json").write_text("{}")
 
 

@@ -105,7 +105,7 @@ def test_a_rerun_takes_new_files_and_refuses_other_ones():
     assert configured(line) == configured(line)
     Path("other.npz").rename("samples_2.npz")
     assert samples_of(configured(line)) == {"samples": [*BOTH, "samples_2.npz"]}
-    Path("results/samples/data/corpus-training/0.clips.parquet").mkdir(parents=True)
+    Path("results/samples/work/data/corpus-training/0.clips.parquet").mkdir(parents=True)
     with pytest.raises(VidmemError, match="a new name for other files"):
         configured("--training train --generated samples=odd[1].npz .saved/x.npz")
 

@@ -47,10 +47,10 @@ def test_every_set_is_compared_with_a_corpus(default, clips):
 def test_files_go_set_by_set_and_shard_by_shard(root, schema):
     audit = audit_of(root, schema, "config.yaml", shards=3, sample_shards=2)
     assert audit.stems(["corpus-default", "controls-default"]) == [
-        *(f"results/default/data/corpus-default/{shard}" for shard in range(3)),
-        *(f"results/default/data/controls-default/{shard}" for shard in range(2)),
+        *(f"results/default/work/data/corpus-default/{shard}" for shard in range(3)),
+        *(f"results/default/work/data/controls-default/{shard}" for shard in range(2)),
     ]
-    assert audit.corpus_list("motion", "default") == "results/default/data/corpus-default/shards-motion.json"
+    assert audit.corpus_list("motion", "default") == "results/default/work/data/corpus-default/shards-motion.json"
 
 
 def test_the_parts_of_a_set_hold_each_shard_once(root, schema):

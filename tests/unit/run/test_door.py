@@ -49,7 +49,7 @@ def test_a_folder_with_a_file_of_the_user_is_refused(name):
 def test_a_new_or_an_empty_folder_is_taken_and_opening_writes_nothing():
     RunFolder(ROOT)
     assert os.listdir() == []
-    (ROOT / "lists/training").mkdir(parents=True)
+    (ROOT / "work/lists/training").mkdir(parents=True)
     put(ROOT / ".gitkeep")
     RunFolder(ROOT).note({})
     put(ROOT / "report.html")

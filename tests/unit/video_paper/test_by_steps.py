@@ -19,7 +19,7 @@ def clip_id(sample):
 
 def stored(folder, values, shards=1, **settings):
     """A run with magnitudes [kind, sample, pass, frame], and two samples of each prompt."""
-    files = [folder / f"data/generated-m/{shard}.guidance.parquet" for shard in range(shards)]
+    files = [folder / f"work/data/generated-m/{shard}.guidance.parquet" for shard in range(shards)]
     rows = [
         (clip_id(sample), f"p{sample // 2}", step, frame, KINDS[kind], value)
         for (kind, sample, step, frame), value in np.ndenumerate(values)

@@ -11,10 +11,10 @@ from pathlib import Path
 from typing import Any
 
 from .._audit import steps
-from .._audit.calibrate.thresholds import choose_in_force
+from .._audit.calibrate.thresholds import choose_in_force, save_in_force
+from .._audit.decide.results import Results
 from .._audit.extract.encoder_sources import name_of
-from .._audit.pipeline.folder import RunFolder
-from .._audit.pipeline.listed_videos import sample_videos
+from .._audit.stages.opening import settings_for
 from .._base.levels import keys_of_side
 from .._base.reasons import reasons_in
 from .._config.audit import Audit
@@ -28,9 +28,11 @@ from .._inputs.setup.data_defaults import footage_of
 from .._metrics.registry import RECOMMENDED_MOTION
 from .._report.coverage import unread_rows
 from .._report.match_rows import matches_table
+from .._run import paths
+from .._run.opened import OpenRun
 from ..errors import VidmemError
 from .configuring import SAMPLES, ScanOptions, audit_in, is_in_memory, scan_audit, settle_audit, side_keys
-from .in_process import choose_descriptor, has_gpu, listed_samples, saved_result, training_and_settings, working
+from .in_process import choose_descriptor, has_gpu, listed_samples, open_in_process, saved_result, working
 from .inputs import one_item
 from .results import Comparison, Result
 from .spelling import Descriptor, takes_descriptor
@@ -86,10 +88,13 @@ def compare(
                 print(f"{name} states no frame rate, so {rate:g} Hz is assumed: set fps, or --frame-rate.", file=sys.stderr)
         thresholds = content_threshold, motion_threshold
         audit = audit_in(Path(root), sides, fps, name_of(descriptor), *thresholds, further={"first_pass": False})
-        with _prepared(audit, progress, cache, weights) as (training, generated, settings, folder):
+        samples = listed_samples(audit)
+        with _opened(audit, progress, cache, weights) as opened:
+            steps.compare(opened, samples)
+            settings = settings_for(opened, "corpus-training")
             in_force = choose_in_force(settings.thresholds, {}, CONTENT_THRESHOLD, settings.describe.scale)
-            folder.save_matches(steps.match(training, generated, settings, folder), in_force)
-        run = folder.results()
+            save_in_force(opened.path(paths.THRESHOLDS), {"training": in_force})
+        run = Results.of(opened)
         for name, clips in zip(sides, ("corpus-training", "generated-generated")):
             table = run.clips(clips)
             if not (table["status"] == "ok").any():
@@ -151,9 +156,10 @@ def scan(
         sides = {name: side_keys(name, value, reading, root) for name, value in given.items()}
         audit = scan_audit(sides, options, root, on_gpu)
         settle_audit(audit, progress, is_in_memory(sides[SAMPLES], root))
-        with _prepared(audit, progress, cache, weights, on_gpu) as (training, generated, settings, folder):
-            steps.audit(training, generated, settings, folder)
-            return replace(saved_result(folder), owner=owner)
+        samples = listed_samples(audit)
+        with _opened(audit, progress, cache, weights, on_gpu) as run:
+            steps.audit(run, samples)
+            return replace(saved_result(run), owner=owner)
 
 
 @contextmanager
@@ -168,13 +174,10 @@ def _kept_after_success() -> Iterator[tempfile.TemporaryDirectory[str]]:
 
 
 @contextmanager
-def _prepared(
+def _opened(
     audit: Audit, progress: bool, cache: Path | str | bool | None, weights: Path | str | None, on_gpu: bool = False
-) -> Iterator[tuple]:
-    """Training videos, samples, settings and folder of an audit; for the block, also its cache and its progress bars."""
-    samples = [(made, "", 0) for made in listed_samples(audit)]
+) -> Iterator[OpenRun]:
+    """The run of an audit; for the block, also its cache and its progress bars."""
     with working(progress, cache):
         choose_descriptor(audit, weights)
-        training, settings = training_and_settings(audit, on_gpu)
-        generated = sample_videos(SAMPLES, audit.config["models"][SAMPLES], samples, settings.whole)
-        yield training, generated, settings, RunFolder(audit, settings)
+        yield open_in_process(audit, on_gpu)

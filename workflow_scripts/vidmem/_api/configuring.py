@@ -169,5 +169,5 @@ def audit_in(
     stated: dict[str, Any] = {kind: {"threshold": float(value)} for kind, value in given if value is not None}
     stated |= {"descriptors": {"preset": preset}} if preset else {}
     audit = Audit(completed_config(over_preset(settings, stated)))
-    audit.root = str(folder / "results" / audit.run)
+    audit.root = str(folder / audit.root)
     return audit

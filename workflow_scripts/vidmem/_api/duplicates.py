@@ -15,11 +15,11 @@ import pandas as pd
 from .._audit.extract.encoder_sources import name_of
 from .._audit.footage.shared_footage import SCENE
 from .._audit.keeping.tables import ON_ONE_SIDE, TRAINING
-from .._audit.pipeline.files import extract_shard, stated_footage
-from .._audit.pipeline.records import Corpus
-from .._audit.search.references import ReferenceShards
+from .._audit.stages.opening import corpus_by_content, settings_for
+from .._audit.stages.read import read_corpus
+from .._audit.stages.shard_lists import list_shards
+from .._audit.steps import SHARD
 from .._base.levels import keys_of_side
-from .._base.shards import LISTED
 from .._base.store import load_csv
 from .._config.audit import Audit
 from .._config.descriptors import AUTO_ON_GPU
@@ -32,6 +32,7 @@ from .._inputs.setup.given_paths import is_dataset
 from .._inputs.setup.inventory import inventory
 from .._inputs.setup.sides import add_keys, settle
 from .._inputs.setup.training_sources import source_lines
+from .._run import paths
 from .._tools.duplicates.files import save_duplicates
 from .._tools.duplicates.kept_files import FILES
 from .._tools.duplicates.search import pairs_of_part
@@ -39,7 +40,7 @@ from .._tools.split.files import SPLIT_FILES, save_split, split_folder
 from .._tools.split.side_names import SIDES
 from ..errors import VidmemError
 from .configuring import labels_setting, training_sources
-from .in_process import choose_descriptor, has_gpu, training_and_settings, working
+from .in_process import choose_descriptor, has_gpu, open_in_process, working
 from .inputs import real_items
 from .python_objects import is_path
 from .spelling import Descriptor, takes_descriptor
@@ -173,18 +174,16 @@ def _search(
         with working(progress, cache):
             choose_descriptor(audit, weights)
             require_scale(config, "the search for duplicates")
-            training, settings = training_and_settings(audit, on_gpu)
-            extract_shard(
-                training,
-                settings,
-                paths := {name: own[0] for name, own in audit.listed_shards("corpus-training", "content").items()},
-            )
-            references = ReferenceShards(*([paths[name]] for name in LISTED["content"]))
-            corpus = Corpus({"content": references}, stated_footage(references))
+            run = open_in_process(audit, on_gpu)
+            read_corpus(run, "training", SHARD, ["content"])
+            list_shards(run, "corpus-training", "content")
+            corpus, settings = corpus_by_content(run, "training"), settings_for(run, "corpus-training")
             items, pairs, captions = save_duplicates(root, config, corpus, pairs_of_part(corpus, settings), "exact")
             if "split" in config:
                 items, pairs = _with_sides(items, pairs, save_split(root, config, corpus))
-        answer = json.loads((root / ("split.json" if "split" in config else "duplicates.json")).read_text(encoding="utf-8"))
+        answer = json.loads(
+            (paths.SPLIT if "split" in config else paths.DUPLICATES).below(root, ending="json").read_text(encoding="utf-8")
+        )
         texts = dict.fromkeys(("file", "example", "reason"), str)
         files = load_csv(root / (SPLIT_FILES if "split" in config else FILES), dtype=texts)
         return Duplicates(items.drop(columns="reason_code"), pairs.drop(columns="reason_code"), captions, answer, files)

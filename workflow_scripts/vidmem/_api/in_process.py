@@ -14,24 +14,22 @@ from pathlib import Path
 import cv2
 from tqdm import tqdm
 
+from .._audit.decide.results import Results
 from .._audit.extract.encoder_sources import encoder_network
-from .._audit.pipeline.folder import RunFolder
-from .._audit.pipeline.listed_videos import training_videos
-from .._audit.pipeline.records import Settings, Video
-from .._audit.pipeline.settings import settings_of
 from .._base.cache import chosen_cache, using
 from .._base.logs import BAR
 from .._base.machine.devices import Device, torch_device
 from .._base.machine.faults import naming_machine_faults
 from .._base.machine.gpu_driver import visible_gpus
-from .._base.store import save_csv, save_table
+from .._base.store import save_csv
 from .._config.audit import Audit
 from .._config.other_scale import check_scale
-from .._inputs.listing.corpus import list_corpus
 from .._inputs.listing.samples.listing import Made, list_made
-from .._inputs.listing.samples.skipped_stages import not_done_for_files
 from .._report.match_rows import matches_table
 from .._report.statement import save_verdict
+from .._run import paths
+from .._run.opened import OpenRun
+from .._video_paper.detection.stages import judge_detectors
 from .._weights.choice import choose_networks, network_of
 from .._weights.fetch import local_weights
 from .._weights.pinned import Network
@@ -80,15 +78,11 @@ def choose_descriptor(audit: Audit, weights: Path | str | None, kept: Sequence[N
     check_scale(audit.config)
 
 
-def training_and_settings(audit: Audit, on_gpu: bool) -> tuple[Iterator[Video], Settings]:
-    """The training videos of an audit, which are listed but not yet read, and its settings. Call choose_descriptor first."""
-    (corpus,) = audit.audited
-    footage = audit.footage(corpus)
-    listed = list_corpus(footage["sources"])
+def open_in_process(audit: Audit, on_gpu: bool) -> OpenRun:
+    """The run of an audit for the stages of this process. Call choose_descriptor first."""
+    weights = local_weights(network_of(audit.config, audit.descriptor_weights), Path(audit.root))
     device = torch_device(Device("cuda" if on_gpu else "cpu"))
-    network = local_weights(network_of(audit.config, audit.descriptor_weights), Path(audit.root))
-    settings = settings_of(audit, f"corpus-{corpus}", network, threads=os.cpu_count() or 1, device=device)
-    return training_videos(footage, corpus, listed, settings.whole), settings
+    return OpenRun(audit, weights, threads=os.cpu_count() or 1, given_device=device)
 
 
 def listed_samples(audit: Audit) -> list[Made]:
@@ -105,13 +99,10 @@ def listed_samples(audit: Audit) -> list[Made]:
     return [replace(made, target="") for made in listed]
 
 
-def saved_result(folder: RunFolder, computed: dict | None = None) -> Result:
-    """Write the verdict and the table of matches of a finished audit, and open them. For `computed`, see Results."""
-    models = folder.results().settings["models"]
-    save_table(folder.root / "detection/tables/not_done.parquet", not_done_for_files(models))
-    results = folder.results()
-    if computed is not None:
-        results.computed = computed
-    save_verdict(results, folder.root / "verdict.json", folder.root / "statement.md")
-    save_csv(folder.root / "tables/matches.csv", matches_table(results))
-    return load_results(folder.root)
+def saved_result(run: OpenRun) -> Result:
+    """Write the verdict and the table of matches of a finished audit, and open them."""
+    judge_detectors(run)
+    results = Results.of(run)
+    save_verdict(results)
+    save_csv(run.path(paths.TABLE, name="matches"), matches_table(results))
+    return load_results(run.audit.root)

@@ -15,7 +15,7 @@ from .._inputs.setup.sample_kinds import key_of, kind_of
 from .._weights.pinned import Network
 from .configuring import SAMPLES, Keys, ScanOptions, scan_audit, settle_audit
 from .held_samples import Batch
-from .in_process import choose_descriptor, has_gpu, listed_samples, saved_result, training_and_settings, working
+from .in_process import choose_descriptor, has_gpu, listed_samples, open_in_process, saved_result, working
 from .results import Result
 
 
@@ -44,17 +44,17 @@ class RepeatedScan:
         """
         with working(self._options.progress and self._growing is None, self._options.cache):
             growing = self._audit_for(samples)
-            listed = listed_samples(growing.audit)
+            listed = listed_samples(growing.run.audit)
             try:
                 growing.update({key_of(made, [epoch, file_state(made.item)]): made for made in listed})
-                return saved_result(growing.run, growing.computed)
+                return saved_result(growing.run)
             except BaseException:
                 self._growing = None  # its files may be half written; the feature cache makes the next start cheap
                 raise
 
     def _audit_for(self, samples: Batch) -> GrowingAudit:
         """The audit so far, or a new one. Configuring lists the training data, so it waits for another kind of samples."""
-        if self._growing and self._is_configured_for(samples, self._growing.audit):
+        if self._growing and self._is_configured_for(samples, self._growing.run.audit):
             return self._growing
         audit = scan_audit({**self._real, SAMPLES: samples.keys}, self._options, self._folder, self._on_gpu)
         settle_audit(audit, self._options.progress and self._growing is None, samples.has_made_up_names)
@@ -62,10 +62,10 @@ class RepeatedScan:
         choose_descriptor(audit, self._options.weights, self._networks)
         self._networks = [Network(**fields) for fields in audit.config[CHOSEN].values()]
         if self._growing and self._growing.holds_for(audit.config):
-            self._growing.audit.config = audit.config
+            self._growing.run.audit.config = audit.config
         else:
             self._growing = None  # its files are about to be deleted
-            self._growing = GrowingAudit(audit, *training_and_settings(audit, self._on_gpu))
+            self._growing = GrowingAudit(open_in_process(audit, self._on_gpu))
         self._configured_for = samples, kinds
         return self._growing
 

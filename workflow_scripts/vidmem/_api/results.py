@@ -31,9 +31,10 @@ from .._report.match_rows import NUMBERS, SEED, SEED_TYPE, TEXTS, table_of
 from .._report.outcome import n_copies, overall_answer
 from .._report.phrases import match_sentence
 from .._report.verdict_file import read_verdict
-from .._run.followed_files import WORKING_FOLDER
+from .._run import paths
 from .._run.outdated_verdict import OUTDATED, contradicting_table
 from .._upgrade.caches import remove_old_frames
+from .._upgrade.layout import stored_files
 from .._upgrade.matches import has_table_of_matches, with_all_columns, with_scored_matches
 from .._weights.pinned import weights_in
 from ..errors import ClipError, VidmemError
@@ -195,7 +196,8 @@ def _frame(root: Path, name: str, clip_id: str, second: float) -> np.ndarray:
     Args:
         name: its set, or a pattern of sets.
     """
-    tables = [table for folder in (root, root / WORKING_FOLDER) for table in folder.glob(f"data/{name}/*.clips.parquet")]
+    folders = root, *stored_files(root, paths.FOLLOW)
+    tables = [table for folder in folders for table in stored_files(folder, paths.CLIP_TABLE(set=name))]
     for table in map(str, sorted(tables, key=lambda table: -table.stat().st_mtime)):
         for clip in (clips := load_tables([table]))[clips["clip_id"] == clip_id].itertuples():
             start = json.loads(clip.provenance).get("start_s") or 0
@@ -203,7 +205,7 @@ def _frame(root: Path, name: str, clip_id: str, second: float) -> np.ndarray:
             if video := Recording.of_provenance(clip.provenance):
                 video = replace(video, file=str(root.parents[1] / video.file))  # relative to where the workflow ran
                 return [picture for _, picture, _ in video.pictures([min(number, video.frames - 1)])][0]  # noqa: RUF015
-            frames = CheckedArray(table.removesuffix("clips.parquet") + "frames.npy")
+            frames = CheckedArray(Path(table).with_name(paths.FRAMES(shard=Path(table).name.partition(".")[0]).file_name))
             first = clip.first + min(number, clip.count - 1)
             return at_set_size(np.asarray(frames[first : first + 1]), clip.provenance)[0]
     raise LookupError(clip_id)

@@ -1,62 +1,108 @@
-"""An audit in five steps: extract, search, verify, calibrate, decide.
+"""An audit in one process: the stages of _audit/stages, in the order in which the workflow's rules run them shard by shard.
 
-Each step is a function in the module of its name in pipeline/. The first four take and return the records of
-pipeline/records.py. `decide` reads what they have saved, and makes the table of findings. decide/rules.py then turns that
-table into the answer on a model.
+The stages follow the five steps of the method: extract, search, verify, calibrate, decide. `audit` runs them for `scan`.
+growing_audit.py repeats some of them for each batch of new samples, for `--follow` and the metric.
+Such a run has one corpus, one model and one shard.
 
-`audit` runs the steps in one process, for `scan`. The workflow's rules run the same functions shard by shard.
-`compare` and `find` run those that they need. growing_audit.py repeats them for new samples, for `--follow` and the metric.
+A new stage gets one line here: in the function whose subject it depends on.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from dataclasses import replace
+from collections.abc import Sequence
 
-from .calibrate.thresholds import choose_in_force
-from .pipeline.calibrate import calibrate, search_real_videos
-from .pipeline.decide import decide
-from .pipeline.extract import extract
-from .pipeline.folder import RunFolder
-from .pipeline.records import Matches, Settings, Video
-from .pipeline.search import search
-from .pipeline.verify import verify
+from .._inputs.listing.samples.inputs import may_have_inputs
+from .._inputs.listing.samples.listing import Made
+from .._metrics.registry import KINDS
+from .._run.opened import OpenRun
+from .stages.background import fit_background
+from .stages.baseline import search_negatives, search_real_motion
+from .stages.calibrate import calibrate
+from .stages.controls import make_controls
+from .stages.decide import decide
+from .stages.excerpts import choose_excerpts
+from .stages.extract import extract_features
+from .stages.read import check_training, read_corpus, read_samples
+from .stages.score import score_clips
+from .stages.search import search_content, search_motion
+from .stages.shard_lists import KINDS_OF_LISTS, list_shards
+from .stages.sources import find_sources
+from .stages.thresholds import write_thresholds
+from .stages.verify import verify_matches
 
-
-def audit(training: Iterable[Video], samples: Iterable[Video], settings: Settings, run: RunFolder) -> None:
-    """Decide for every sample whether it is memorized. `run` holds the features, and saves the results."""
-    # 1. Extract the descriptors and the optical flow of every video.
-    corpus = run.as_corpus(extract(training, settings))
-    run.check_training()
-    queries = run.as_queries("generated", extract(samples, settings))
-
-    # 2. Search the training videos that are closest to each sample, by content and by motion.
-    matches = search(queries, corpus, settings)
-
-    # 3. Verify by their pixels which of these pairs are copies. All versions of a picture or shot are one source.
-    corpus = run.with_sources(corpus)
-    matches = verify(replace(matches, corpus=corpus), settings)
-
-    # 4. Calibrate the thresholds on real videos, which should not match, and on edited copies, which should.
-    negatives, held_out = search_real_videos(corpus, queries, settings)
-    controls = run.as_queries("controls", extract(run.controls(), settings))
-    baseline = calibrate(corpus, negatives, controls, settings)
-    thresholds = choose_in_force(
-        settings.thresholds, baseline.thresholds, settings.calibration.otherwise, settings.describe.scale
-    )
-
-    run.save_baseline(negatives, held_out, baseline)
-    run.save_matches(matches, thresholds)
-    run.save_scores(matches, held_out, thresholds)
-
-    # 5. Decide which samples are memorized, from all that was saved.
-    findings = decide(run.results())
-    run.save_findings(findings)
+SHARD = "0"
+PART = 0
 
 
-def match(training: Iterable[Video], samples: Iterable[Video], settings: Settings, run: RunFolder) -> Matches:
-    """The first three steps alone. They serve `compare`, which has no real videos to calibrate on."""
-    corpus = run.as_corpus(extract(training, settings))
-    queries = run.as_queries("generated", extract(samples, settings))
-    matches = search(queries, corpus, settings)
-    return verify(matches, settings)
+def audit(run: OpenRun, samples: Sequence[Made]) -> None:
+    """Decide for every sample whether it is memorized."""
+    (corpus,) = run.audit.audited
+    (model,) = run.audit.models
+    prepare_corpus(run, corpus)
+    match_samples(run, model, samples)
+    choose_baseline(run, corpus)
+    measure_baseline(run, corpus)
+    judge_samples(run, model)
+
+
+def compare(run: OpenRun, samples: Sequence[Made]) -> None:
+    """Only search and verify. `vidmem.compare` has no real videos to calibrate on."""
+    (corpus,) = run.audit.audited
+    (model,) = run.audit.models
+    extract_corpus(run, corpus)
+    match_samples(run, model, samples, has_sources=False)
+
+
+def extract_corpus(run: OpenRun, corpus: str) -> None:
+    """Extract the descriptors and the optical flow of every real video."""
+    read_corpus(run, corpus, SHARD, KINDS)
+    list_shards(run, f"corpus-{corpus}", *KINDS_OF_LISTS)
+    fit_background(run, corpus)
+
+
+def prepare_corpus(run: OpenRun, corpus: str) -> None:
+    """The stages that depend on no sample. All versions of an image or a shot are one source."""
+    extract_corpus(run, corpus)
+    check_training(run, corpus)
+    find_sources(run, corpus)
+    make_controls(run, corpus, SHARD)
+    extract_features(run, f"controls-{corpus}", SHARD, KINDS)
+    list_shards(run, f"controls-{corpus}", *KINDS_OF_LISTS)
+
+
+def match_samples(run: OpenRun, model: str, samples: Sequence[Made], has_sources: bool = True) -> None:
+    """The stages that take each sample by itself: search its closest training videos, and verify which pairs are copies."""
+    clips = f"generated-{model}"
+    has_inputs = may_have_inputs(run.config["models"][model])
+    read_samples(run, model, SHARD, KINDS, samples)
+    list_shards(run, clips, *KINDS_OF_LISTS)
+    search_content(run, clips, PART, has_inputs)
+    search_motion(run, clips, PART, has_inputs)
+    verify_matches(run, clips, PART, has_sources)
+
+
+def choose_baseline(run: OpenRun, corpus: str) -> None:
+    """Cut real videos to the lengths of the samples. Windows all have one length."""
+    if run.audit.whole:
+        choose_excerpts(run, corpus)
+
+
+def measure_baseline(run: OpenRun, corpus: str) -> None:
+    """Calibrate the thresholds on real videos, which should not match, and on edited copies, which should."""
+    clips = f"corpus-{corpus}"
+    if run.audit.whole:
+        search_negatives(run, corpus, PART)
+        search_real_motion(run, corpus, PART)
+    else:
+        verify_matches(run, clips, PART)
+        search_content(run, clips, PART)
+    search_motion(run, clips, PART)
+    calibrate(run, corpus)
+    write_thresholds(run)
+    score_clips(run, clips)
+
+
+def judge_samples(run: OpenRun, model: str) -> None:
+    """The stages that take all samples together: hold their scores against the thresholds, and decide."""
+    score_clips(run, f"generated-{model}")
+    decide(run)

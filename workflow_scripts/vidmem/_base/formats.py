@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
-from pathlib import Path, PurePath
+from pathlib import Path
 from typing import Final
 
+from .._run import paths
 from ..errors import VidmemError
 
 VERDICT_FORMAT: Final = 3
-FORMATS = {"run": 1, "verdict": VERDICT_FORMAT, "detectors": 3, "thresholds": 2, "matches": 2, "scores": 2}
+FORMATS = {"run": 2, "verdict": VERDICT_FORMAT, "detectors": 3, "thresholds": 2, "matches": 2, "scores": 2}
 """Kind of stored file or folder -> the number of the format in which it is written."""
-NUMBERED_TABLES = {"matches/*/*.parquet": "matches", "scores/*.parquet": "scores"}
-"""Pattern of the path of a table -> its kind."""
+NUMBERED_TABLES = {paths.MATCHES: "matches", paths.SCORES: "scores"}
+"""Path of a table -> its kind."""
 NUMBER = b"vidmem_format"
 """Key in the metadata of a Parquet table under which the number of its format stands."""
 
@@ -37,4 +38,4 @@ def check_format(kind: str, number: object, where: str, hint: str = "") -> None:
 
 def kind_of_table(path: Path | str) -> str:
     """The key of FORMATS for a Parquet table; '' if its format has no number."""
-    return next((kind for pattern, kind in NUMBERED_TABLES.items() if PurePath(path).match(pattern)), "")
+    return next((kind for table, kind in NUMBERED_TABLES.items() if table.fits(path)), "")

@@ -10,28 +10,32 @@ from functools import cache
 from itertools import takewhile
 from pathlib import Path
 
-MARK = ".vidmem-run.json"
+from .._run import paths
+from .._upgrade.layout import FORMER_SIGNS
+
+MARK = paths.MARK.name
 """The file by which a folder is known as that of a run."""
-SETTINGS = ("audit.yaml", "duplicates.yaml")
+SETTINGS = (paths.AUDIT_SETTINGS.name, paths.DUPLICATE_SETTINGS.name)
 """The configurations that the command writes into the folder of a run."""
-WRITTEN = ".written.yaml"
+WRITTEN = paths.WRITTEN_SETTINGS.name
 """The copy of such a configuration without the user's edits."""
-_SIGNS = (
-    (WRITTEN,),
-    ("data/corpus-*/*.clips.parquet",),
-    ("data/generated-*/*.clips.parquet",),
-    ("sharding.json", "logs/*/*.log"),
-    ("models/*.json", "logs/fetch_model"),
-    ("corpora/*.json", "logs/fetch_corpus"),
-    ("preflight.json", "logs/preflight.log"),
-    ("estimate.json", "logs/estimate.log"),
-    ("part.csv", "logs/part.log"),
-    ("trial.json", "logs/trial.log"),
-    ("lists/*/????????????*/*.jsonl",),
-    ("invmm.json", "invmm.csv"),
-    ("weights.json", "loading.json"),
-    ("weights.json", "inversions"),
+_OF_TODAY = (
+    (paths.WRITTEN_SETTINGS,),
+    (paths.CLIP_TABLE(set="corpus-*"),),
+    (paths.CLIP_TABLE(set="generated-*"),),
+    (paths.SHARDING, paths.LOG(job="*/*")),
+    (paths.MODEL_RECORD, paths.LOGS / "fetch_model"),
+    (paths.CORPUS_RECORD, paths.LOGS / "fetch_corpus"),
+    (paths.PREFLIGHT(ending="json"), paths.LOG(job="preflight")),
+    (paths.ESTIMATE, paths.LOG(job="estimate")),
+    (paths.PART(ending="csv"), paths.LOG(job="part")),
+    (paths.TRIAL(ending="json"), paths.LOG(job="trial")),
+    (paths.KEPT_LISTS / "*/????????????*/*.jsonl",),
+    (paths.INVMM(ending="json"), paths.INVMM(ending="csv")),
+    (paths.INVERT_WEIGHTS, paths.INVERT_LOADING),
+    (paths.INVERT_WEIGHTS, paths.INVERT_STATES),
 )
+_SIGNS = (*(tuple(path.pattern for path in sign) for sign in _OF_TODAY), *FORMER_SIGNS)
 """Patterns of files that only a run has together. They are for a run without MARK, such as a copy without hidden files,
 or the lists that a dry run keeps."""
 
@@ -43,12 +47,14 @@ def is_run(folder: Path, names: Collection[str]) -> bool:
     possible = (sign for sign in _SIGNS if all(pattern.partition("/")[0] in names for pattern in sign))
     if any(all(any(folder.glob(pattern)) for pattern in sign) for sign in possible):
         return True
-    return folder.parent.name == "results" and any(_names_its_folder(folder / name) for name in SETTINGS if name in names)
+    return folder.parent.name == paths.RESULTS.name and any(
+        _names_its_folder(folder / name) for name in SETTINGS if name in names
+    )
 
 
 def is_beside_runs(path: Path) -> bool:
     """Whether runs have put a file or a folder outside their own: a lock, weights, or Snakemake's records."""
-    is_in_results = (path.name == "weights" or path.name.endswith(".lock")) and path.parent.name == "results"
+    is_in_results = (path.name == paths.WEIGHTS.name or path.name.endswith(".lock")) and path.parent.name == paths.RESULTS.name
     return is_in_results or path.name == ".snakemake"
 
 

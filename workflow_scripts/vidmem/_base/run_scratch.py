@@ -1,4 +1,4 @@
-"""Where jobs put what shows the user's files: results/<run>/decoded. Standard library only.
+"""Where jobs put what shows the user's files: the run's folder DECODED. Standard library only.
 
 Ctrl-C and a cluster's time limit kill a job before it can clean up, so the system's temporary folder is no place for that.
 """
@@ -10,16 +10,18 @@ import tempfile
 from contextvars import ContextVar
 from pathlib import Path
 
-DECODED = "decoded"
+from .._run import paths
+
 _FOLDER: ContextVar[Path | None] = ContextVar("scratch folder of the run", default=None)
 
 
 def enter_run(log: Path) -> Path | None:
-    """Let the rest of a job use the scratch folder of its run, which has the `logs` above its log. Return that folder.
+    """Let the rest of a job use the scratch folder of its run, in which its log lies. Return that folder.
 
     The folder is made when it is first needed. A job that belongs to no run has none.
     """
-    _FOLDER.set(next((above.parent.absolute() / DECODED for above in log.parents if above.name == "logs"), None))
+    logs = next(filter(paths.LOGS.fits, log.parents), None)
+    _FOLDER.set(paths.DECODED.below(paths.LOGS.root_of(logs).absolute()) if logs else None)
     return _FOLDER.get()
 
 
@@ -32,4 +34,4 @@ def temporary_folder() -> tempfile.TemporaryDirectory[str]:
 
 def remove_decoded(run: Path) -> None:
     """Delete the scratch folder of a run whose jobs have ended."""
-    shutil.rmtree(run / DECODED, ignore_errors=True)
+    shutil.rmtree(paths.DECODED.below(run), ignore_errors=True)

@@ -12,6 +12,7 @@ from typing import NamedTuple
 
 import pandas as pd
 
+from .._run import paths
 from ..errors import VidmemError
 from .logs import LOGGER
 from .machine.faults import raise_if_machine_fault
@@ -33,15 +34,10 @@ class StepTimes(NamedTuple):
 
 
 def times_file(guidance: Path | str) -> Path:
-    """The file with the times that belong to a shard's guidance table.
-
-    >>> times_file("results/a/data/generated-b/0.guidance.parquet").as_posix()
-    'results/a/benchmarks/generate_clips/b.0.steps.parquet'
-    """
-    folder = Path(guidance).parent
-    model = folder.name.removeprefix("generated-")
+    """The file with the times that belong to a shard's guidance table."""
+    model = Path(guidance).parent.name.removeprefix("generated-")
     shard = Path(guidance).name.partition(".")[0]
-    return folder.parent.parent / "benchmarks" / "generate_clips" / f"{model}.{shard}.steps.parquet"
+    return paths.STEP_TIMES.below(paths.GUIDANCE.root_of(guidance), model=model, shard=shard)
 
 
 def save_times(path: Path, times: Mapping[str, StepTimes]) -> None:

@@ -5,6 +5,8 @@ from __future__ import annotations
 from pathlib import Path
 
 from .._base.json_objects import read_object
+from .._run import paths
+from .._upgrade.layout import stored_files
 
 _OF_A_CLONE = ("config.yaml", "Snakefile", "workflow_scripts/vidmem")
 
@@ -25,5 +27,5 @@ def example_configuration(home: Path, results: Path) -> Path:
 
 def _has_models_of(home: Path, results: Path) -> bool:
     """Whether a stored run took its models from a copy of the workflow. Its records state paths from the working folder."""
-    paths = (results.parents[1] / read_object(record).get("path", "") for record in results.glob("models/*.json"))
-    return any(path.resolve().is_relative_to((home / "reference_models").resolve()) for path in paths)
+    models = (results.parents[1] / read_object(record).get("path", "") for record in stored_files(results, paths.MODEL_RECORD))
+    return any(path.resolve().is_relative_to((home / "reference_models").resolve()) for path in models)

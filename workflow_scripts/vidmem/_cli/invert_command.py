@@ -16,7 +16,8 @@ from .._base.machine.installed import require
 from .._inputs.setup.folder_options import COUNT, OF_MODEL, PROMPTING, READING, SETTINGS
 from .._invmm.call.options import Options
 from .._models.named_function import split_name
-from .._run.door import RESULTS, RunFolder
+from .._run.door import RunFolder
+from .._run.paths import RESULTS
 from ..errors import VidmemError
 
 if TYPE_CHECKING:

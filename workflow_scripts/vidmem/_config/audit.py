@@ -12,6 +12,8 @@ from pathlib import Path
 from typing import Any
 
 from .._base.code_digest import digest_files
+from .._run import paths
+from .._run.paths import RunPath
 from .coverage import has_only_pairs, is_whole, searched_corpora
 from .descriptors import CHOSEN, OPEN, runs_in_torch, weights_name
 from .first_pass import stored_estimator, stored_preset
@@ -19,16 +21,20 @@ from .gate_limits import GIVEN_LIMITS
 from .schema import Config
 from .sharding import FITTED, SHARDING, CorpusSize, sharding_of
 
-FEATURES = {"content": "descriptors", "motion": "flows", "regions": "regions"}
-"""Kind of memorization -> name of the feature files that measure it."""
-LISTED_SHARDS = {
-    "clips": {"clips": "clips.parquet"},
-    "frames": {"clips": "clips.parquet", "frames": "frames.npy"},
-    "content": {"clips": "clips.parquet", "descriptors": "descriptors.npy", "rows": "descriptors.parquet"},
-    "motion": {"clips": "clips.parquet", "flows": "flows.npy", "pooled": "pooled.npy", "pairs": "flows.parquet"},
-    "regions": {"clips": "clips.parquet", "descriptors": "regions.npy", "rows": "regions.parquet"},
+FEATURES = {
+    "content": (paths.DESCRIPTORS, paths.DESCRIPTOR_ROWS),
+    "motion": (paths.FLOWS, paths.FLOW_ROWS),
+    "regions": (paths.REGIONS, paths.REGION_ROWS),
 }
-"""Files that a list of shards names: kind of list -> name of a group of files -> ending of their file names.
+"""Kind of memorization -> the array of the features that measure it, and the table of its rows."""
+LISTED_SHARDS = {
+    "clips": {"clips": paths.CLIP_TABLE},
+    "frames": {"clips": paths.CLIP_TABLE, "frames": paths.FRAMES},
+    "content": {"clips": paths.CLIP_TABLE, "descriptors": paths.DESCRIPTORS, "rows": paths.DESCRIPTOR_ROWS},
+    "motion": {"clips": paths.CLIP_TABLE, "flows": paths.FLOWS, "pooled": paths.POOLED_FLOWS, "pairs": paths.FLOW_ROWS},
+    "regions": {"clips": paths.CLIP_TABLE, "descriptors": paths.REGIONS, "rows": paths.REGION_ROWS},
+}
+"""Files that a list of shards names: kind of list -> name of a group of files -> their path.
 
 Regions are described as frames are. So their list has the groups of that of the content, and is read as one.
 """
@@ -100,11 +106,6 @@ def is_small(size: Sequence[int], corpus: Sequence[int]) -> bool:
     return all(2 * side <= other for side, other in zip(size, corpus, strict=True))
 
 
-def clip_table_of(stem: str) -> str:
-    """Path of a shard's clip table. That of paired videos has another ending, so that *.clips.parquet has each clip once."""
-    return f"{stem}.videos.parquet" if stem.rpartition("/")[2].startswith(PAIRED) else f"{stem}.clips.parquet"
-
-
 class Audit:
     """Names and files of a configured audit.
 
@@ -135,7 +136,7 @@ class Audit:
 
     def __init__(self, config: Config):
         self.config, self.run = config, config["run"]
-        self.root = f"results/{self.run}"
+        self.root = paths.run_folder(self.run)
         models = config["models"]
         self.models = list(models)
         self.prompted = [name for name in models if models[name]["kind"] == "diffusers"]
@@ -318,50 +319,95 @@ class Audit:
 
     # Files.
 
-    def stems(self, sets: Iterable[str], kind: str = "content") -> list[str]:
-        """Paths of the shards of sets without the endings of their files, set by set, shard by shard."""
-        return [f"{self.root}/data/{name}/{shard}" for name in sets for shard in self.shards_of(name, kind)]
+    def path(self, path: RunPath, /, **fields: object) -> str:
+        """A path of this run. In a rule, the fields that are left open are its wildcards."""
+        return path.at(self.root, **fields)
+
+    def each(self, path: RunPath, /, **fields: str | Iterable[object]) -> list[str]:
+        """Paths of this run; see RunPath.each."""
+        return path.each(self.root, **fields)
+
+    def clip_table(self, clips: str, shard: str) -> str:
+        """Path of a shard's clip table. That of paired videos has another ending, so that the others have each clip once."""
+        return self.path(paths.PAIRED_CLIP_TABLE if shard.startswith(PAIRED) else paths.CLIP_TABLE, set=clips, shard=shard)
+
+    def stored_frames(self, clips: str, shard: str) -> list[str]:
+        """Path of the frames of a shard; none for a set whose frames are read again."""
+        return [] if clips in self.unstored else self.each(paths.FRAMES, set=clips, shard=shard)
 
     def lists(self, kind: str, sets: Iterable[str]) -> list[str]:
         """Paths of the lists of shards of sets. A job that reads whole sets takes one list a set, not one file a shard."""
-        return [f"{self.root}/data/{name}/shards-{kind}.json" for name in sets]
+        return self.each(paths.SHARD_LIST, set=sets, kind=kind)
+
+    def shard_list(self, kind: str, clips: str) -> str:
+        """Path of the list of shards of one set."""
+        return self.path(paths.SHARD_LIST, set=clips, kind=kind)
 
     def corpus_list(self, kind: str, corpus: str) -> str:
         """Path of the list of shards of one corpus."""
-        return self.lists(kind, [f"corpus-{corpus}"])[0]
+        return self.shard_list(kind, f"corpus-{corpus}")
 
-    def listed_shards(self, clips: str, kind: str) -> dict[str, list[str]]:
-        """Files of a list of shards, by the name of their group. The group of frames is empty where none are stored."""
-        stems, streamed = self.stems([clips], kind), clips in self.unstored
-        if self.whole and kind == "motion":  # these flows are pooled
-            ends = LISTED_SHARDS[kind] | {"pooled": "flows.npy"}
-            files = {name: [f"{stem}.{end}" for stem in stems] for name, end in ends.items()}
-            return files | {"clips": list(map(clip_table_of, stems))}
-        return {
-            name: [] if streamed and name == "frames" else [f"{stem}.{end}" for stem in stems]
-            for name, end in LISTED_SHARDS[kind].items()
-        }
-
-    def looked_up(self, clips: str, part: int, kind: str) -> dict[str, list[str] | str]:
-        """Feature files of one part of a set of queries, and the list of shards of the corpus in which they are looked up.
-
-        A search job reads the whole corpus. So a set is cut into no more parts than there are sample shards.
-        A corpus may have fewer shards than that. A spare part gets the first one, marked as `spare`, to learn its columns.
+    def listed_shards(self, clips: str, kind: str, shards: Sequence[str] | None = None) -> dict[str, list[str]]:
+        """Files of a list of shards, by the name of their group. The group of frames is empty where none are stored.
 
         Args:
-            clips: name of the set of queries.
-            part: number of the part, from 0.
+            shards: some shards of the set; by default all.
+        """
+        shards = self.shards_of(clips, kind) if shards is None else shards
+        files = {group: self.each(path, set=clips, shard=shards) for group, path in LISTED_SHARDS[kind].items()}
+        files["clips"] = [self.clip_table(clips, shard) for shard in shards]
+        if kind == "motion" and self.whole:  # these flows are pooled already
+            files["pooled"] = files["flows"]
+        if kind == "frames" and clips in self.unstored:
+            files["frames"] = []
+        return files
+
+    def shards_of_part(self, clips: str, part: int, kind: str) -> list[str]:
+        """The shards of a set that one search looks up.
+
+        A search reads the whole corpus. So a set is cut into no more parts than there are sample shards.
+        A corpus may have fewer shards than that, and its spare parts have none.
+        """
+        return self.shards_of(clips, kind)[part :: len(self.sample_shards)]
+
+    def looked_up(self, clips: str, part: int, kind: str) -> dict[str, list[str]]:
+        """The clip tables, arrays and row tables of one part of a set. A spare part gets the first shard, for its columns.
+
+        Args:
             kind: one of FEATURES.
         """
-        shards = self.shards_of(clips, kind)[part :: len(self.sample_shards)]
-        stems, features = [f"{self.root}/data/{clips}/{shard}" for shard in shards or ["0"]], FEATURES[kind]
-        spare: dict[str, list[str] | str] = {} if shards else {"spare": clip_table_of(stems[0])}
-        return spare | {
-            "query_clips": list(map(clip_table_of, stems)),
-            "query_arrays": [f"{stem}.{features}.npy" for stem in stems],
-            "query_rows": [f"{stem}.{features}.parquet" for stem in stems],
-            "references": self.corpus_list(self.compared_with(kind), self.corpus_of(clips)),
+        shards = self.shards_of_part(clips, part, kind) or ["0"]
+        arrays, rows = FEATURES[kind]
+        return {
+            "query_clips": [self.clip_table(clips, shard) for shard in shards],
+            "query_arrays": self.each(arrays, set=clips, shard=shards),
+            "query_rows": self.each(rows, set=clips, shard=shards),
         }
+
+    def scanned_motion(self, clips: str) -> list[str]:
+        """Path of the candidates that the slices of a large corpus have for a set; none for a small corpus."""
+        is_sliced = self.is_large(self.corpus_of(clips)) and not self.only_pairs
+        return self.each(paths.MOTION_CANDIDATES, set=clips) if is_sliced else []
+
+    def paired_motion(self, clips: str) -> list[str]:
+        """Path of the pairs of a set, if its motion is compared in these alone; else none."""
+        return self.each(paths.PAIRS, set=clips) if self.only_pairs else []
+
+    def pairs_of_samples(self, corpus: str) -> list[str]:
+        """The same for all sets of samples that are compared with a corpus, also the mitigated ones."""
+        mitigated = [f"mitigated-{name}" for name in self.mitigations if self.corpus_of(f"mitigated-{name}") == corpus]
+        return [path for clips in (*self.samples_of(corpus), *mitigated) for path in self.paired_motion(clips)]
+
+    def samples_of(self, corpus: str) -> list[str]:
+        """The sets of the samples of all models that are audited against a corpus."""
+        return [f"generated-{name}" for name in self.models_of(corpus, self.models)]
+
+    def index_files(self, corpus: str, kind: str) -> dict[str, list[str]]:
+        """The `index` that a kind of queries goes through, with its lists, and its `certificate`; none for an exact scan."""
+        if not self.uses_index(corpus, kind):
+            return {"index": [], "certificate": []}
+        index = [self.path(path, corpus=corpus, kind=self.compared_with(kind)) for path in (paths.INDEX, paths.INDEX_LISTS)]
+        return {"index": index, "certificate": self.each(paths.INDEX_CERTIFICATE, corpus=corpus, kind=kind)}
 
     def uses_index(self, corpus: str, kind: str) -> bool:
         """Whether a kind of queries goes through an index of a corpus.
@@ -377,7 +423,7 @@ class Audit:
         """Paths of the indexes that an audit leaves. One that no search uses is made only where it is small."""
         small = ["content"] if self.whole else ["content", "motion"]
         return [
-            f"{self.root}/index/{corpus}/{kind}.faiss"
+            self.path(paths.INDEX, corpus=corpus, kind=kind)
             for corpus in self.audited
             for kind in ("content", "motion")
             if self.uses_index(corpus, kind) or (kind in small and not self.is_large(corpus) and not self.blocks_of(corpus))
@@ -390,7 +436,7 @@ class Audit:
     def fetched_sources(self, corpus: str) -> list[str]:
         """Paths of the records of the data sets that the fetch stage downloads for a corpus."""
         sources = self.config["corpora"][corpus]["sources"]
-        return [f"{self.root}/corpora/{corpus}.{source['name']}.json" for source in sources if source["repository"]]
+        return self.each(paths.CORPUS_RECORD, corpus=corpus, source=[one["name"] for one in sources if one["repository"]])
 
     def prompt_files(self, model: str) -> list[str]:
         """File with the prompts of a model, if the user gives one."""

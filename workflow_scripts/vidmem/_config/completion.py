@@ -11,6 +11,7 @@ from types import MappingProxyType
 from typing import Any
 
 from .._base.where import ConfigKey
+from .._run import paths
 from ..errors import VidmemError
 from .checks import check_against, check_finite, check_keys, check_reading, check_references, check_sources
 from .coverage import has_only_pairs, is_whole, searched_corpora
@@ -211,7 +212,8 @@ def _place_checkpoints(config: Config, families: Mapping[str, str]) -> None:
         where, checkpoint = ConfigKey(name), model.get("checkpoint")
         if "trained" in model:
             _place_trained(config["train"], model, where)
-        folder = f"results/{config['run']}/converted/{conversion_of(checkpoint)}" if checkpoint else None
+        root = paths.run_folder(config["run"])
+        folder = paths.CONVERTED_MODEL.at(root, conversion=conversion_of(checkpoint)) if checkpoint else None
         if model.get("path", folder) is None or (checkpoint and model.get("path", folder) != folder):
             got = sorted(key for key in ("path", "checkpoint") if key in model)
             raise VidmemError("a path, or a checkpoint to convert", got or "neither", where)

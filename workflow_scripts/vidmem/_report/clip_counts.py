@@ -17,6 +17,7 @@ from .._base.store import load_table
 from .._inputs.datasets.side_rows import is_clip
 from .._records.coverage import Unusable
 from .._records.values import Side
+from .._run import paths
 from ..errors import VidmemError
 from .notes import unusable_notes
 
@@ -90,9 +91,9 @@ def unread_so_far(root: Path) -> list[str]:
     told = []
     sides: dict[str, Side] = {"corpus": "training", "generated": "generated"}
     for kind, side in sides.items():
-        for folder in sorted(root.glob(f"data/{kind}-*")):
+        for folder in paths.SET.find(root, set=f"{kind}-*"):
             with suppress(VidmemError):  # a damaged table is the error of the run
-                if unread := _count_unread(sorted(folder.glob("*.clips.parquet"))):
+                if unread := _count_unread(sorted(folder.glob(paths.CLIP_TABLE(shard="*").file_name))):
                     told += [f"{folder.name}: {note.text}" for note in unusable_notes({side: unread})]
     return told
 

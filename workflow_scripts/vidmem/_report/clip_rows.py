@@ -27,6 +27,7 @@ from .._metrics.motion_comparison import verdict_filter
 from .._metrics.motion_rule import MotionRule
 from .._metrics.registry import KINDS, OWN, REGIONS
 from .._records.outputs.findings import CLIPS
+from .._run import paths
 from .match_rows import training_file
 
 ABOUT = CLIPS.names_before("content_score")
@@ -91,7 +92,7 @@ def _items_by_shard(run: Results, corpus: str, scored: set[str]) -> Iterator[pd.
             reason = "no score, because a sample's motion was compared with its paired video alone"
             yield _training_items(part[is_clip(part)], dict.fromkeys(part["clip_id"], reason))
         return
-    files = load_shards(run.file(f"data/corpus-{corpus}/shards-motion.json"))
+    files = load_shards(run.file(paths.SHARD_LIST(set=f"corpus-{corpus}", kind="motion")))
     for clips, array, measures in zip(files["clips"], files["flows"], files["pairs"], strict=True):
         flows = open_features(clips, array, measures, verify=False)  # no flow field is read
         reasons = without_motion(flows.clips, flows, rule)

@@ -17,6 +17,7 @@ from .._audit.search.scores import top_scores
 from .._config.coverage import is_whole
 from .._config.descriptors import has_sscd_scale
 from .._records.verdict import ModelVerdict
+from .._run import paths
 from .match_rows import matches_table
 from .outcome import outcome_of
 from .summary import summary_of_audit
@@ -58,11 +59,11 @@ class ContentResults(Results):
         self.in_force[corpus][metric].required(f"calibration of corpus {corpus}, metric {metric}")
         queries = self.clip_shards(clips).queries()
         prompts = dict(zip(queries["clip_id"], queries["prompt_id"]))
-        return top_scores(self.parts_once(f"matches/{clips}/*.content.parquet"), prompts, self.thresholds(corpus))
+        return top_scores(self.parts_once(paths.MATCHES(set=clips, kind="content")), prompts, self.thresholds(corpus))
 
     def _negatives(self, corpus: str) -> pd.DataFrame:
-        excerpts = self.parts(f"data/corpus-{corpus}/excerpts.parquet")
-        matches, findings = self.parts(f"negatives/{corpus}/*.parquet"), self.verification(f"corpus-{corpus}")
+        excerpts = self.parts(paths.EXCERPTS(corpus=corpus))
+        matches, findings = self.parts(paths.NEGATIVES(corpus=corpus)), self.verification(f"corpus-{corpus}")
         scores, sources = content_negatives(matches, excerpts, findings), self.sources(corpus)
         return with_takes_marked(
             scores, sources, same_recordings(scores, self.descriptors(f"corpus-{corpus}"), sources, excerpts, findings)

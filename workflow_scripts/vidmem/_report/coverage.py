@@ -35,6 +35,7 @@ from .._inputs.video.further_images import FURTHER_IMAGES
 from .._metrics.registry import GSSCD
 from .._records.coverage import Coverage, FirstPass, KeyframeRecall, SideCoverage, SideDetails
 from .._records.verdict import ModelVerdict
+from .._run import paths
 from ..errors import VidmemError
 from .covered_videos import NAMED, CoveredVideos, partial_keys
 from .left_out import left_out_of_samples, left_out_of_training
@@ -100,7 +101,7 @@ def _of_corpus(run: Results, corpus: str) -> tuple[SideCoverage, str]:
 
 def _add_self_tests(coverage: Coverage, run: Results, corpus: str) -> None:
     """Add the length of the negatives, and what the search of whole videos finds of the controls."""
-    lengths = run.parts(f"data/corpus-{corpus}/excerpts.parquet").groupby("group")["seconds"].sum()
+    lengths = run.parts(paths.EXCERPTS(corpus=corpus)).groupby("group")["seconds"].sum()
     if len(lengths):
         coverage["baseline_s"] = round(float(lengths.mean()), 2)
     if recall := _recall(run, corpus):
@@ -113,7 +114,7 @@ def _of_videos(run: Results, name: str, corpus: str, splits: Sequence[str] = ())
     """Coverage of the clips of a set that were read whole, from the given splits or from all."""
     shards = run.clip_shards(name)
     has_motion = is_whole(run.settings) and run.settings["corpora"][corpus]["frames"] > 1
-    flows = load_shards(*run.files(f"data/{name}/shards-motion.json")) if has_motion else {}
+    flows = load_shards(*run.files(paths.SHARD_LIST(set=name, kind="motion"))) if has_motion else {}
     of_pairs = _flow_counts(flows, range(len(flows["clips"]))) if flows and has_only_pairs(run.settings["motion"]) else None
     videos = CoveredVideos()
     for batch, clips in zip(shards.batches, shards.each("clip_id", "split", "status", "count", "fps", "provenance")):

@@ -25,6 +25,7 @@ from .._base.seeding import random_stream
 from .._base.text import percent
 from .._config.audit import Audit, is_small
 from .._inputs.video.frames import fit_frames
+from .._run import paths
 from .grain import is_grainy
 
 CLIPS = 200
@@ -57,7 +58,7 @@ def shared_matches(run: Results) -> dict[str, tuple[int, int]]:
     """Model -> how many of its clips match SHARED training sources or more by content, and how many match any."""
     metric, found = run.settings["content"]["metric"], {}
     for name, about in run.models.items():
-        matches = run.parts(f"matches/generated-{name}/*.content.parquet")
+        matches = run.parts(paths.MATCHES(set=f"generated-{name}", kind="content"))
         fires = matches[(matches["metric"] == metric) & (matches["score"] >= run.thresholds(about["corpus"])[metric])]
         counts = fires["reference"].map(run.matched_sources(name).of).groupby(fires["query"]).nunique()
         found[name] = int((counts >= SHARED).sum()), len(counts)

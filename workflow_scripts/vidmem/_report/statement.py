@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
-from pathlib import Path
 from types import MappingProxyType
 from typing import Any
 
@@ -21,6 +20,7 @@ from .._metrics.registry import KINDS
 from .._records.answer import Rate
 from .._records.match import Match
 from .._records.verdict import ModelVerdict, Verdict
+from .._run import paths
 from .answer_words import statement_answers
 from .calibrated_thresholds import copies_found
 from .checkpoint_answer import NOT_MEASURED
@@ -38,8 +38,8 @@ from .summary import at_least, common_to, notes_of, pair_sentence, strongest_pai
 from .verdict import check_verdict, verdict_of
 
 
-def save_verdict(run: Results, verdict_path: Path | str, statement_path: Path | str) -> None:
-    """Write the verdict of a run as JSON, its statement, and metrics.json beside the verdict.
+def save_verdict(run: Results) -> None:
+    """Write the verdict of a run as JSON, its statement, and metrics.json.
 
     With supplied samples, also write tables/checkpoints.csv.
 
@@ -51,11 +51,11 @@ def save_verdict(run: Results, verdict_path: Path | str, statement_path: Path | 
     private = private_samples(run, ())
     names = {sample: name for sample, name in sample_names(run, private).items() if sample in private}
     named = verdict_with_names(verdict, names)  # the id of a sample tells whose caption its prompt was
-    save_text(statement_path, statement_of(named, run.settings, copies_of(run), asked_with(run, shares(run))))
+    save_text(paths.STATEMENT.below(run.root), statement_of(named, run.settings, copies_of(run), asked_with(run, shares(run))))
     if any(model["kind"] == "files" for model in run.settings["models"].values()):
-        save_csv(Path(verdict_path).parent / "tables/checkpoints.csv", checkpoints_table(verdict))
-    save_json(Path(verdict_path).with_name("metrics.json"), flat_metrics(verdict))
-    save_json(verdict_path, verdict)
+        save_csv(paths.TABLE.below(run.root, name="checkpoints"), checkpoints_table(verdict))
+    save_json(paths.METRICS.below(run.root), flat_metrics(verdict))
+    save_json(paths.VERDICT.below(run.root), verdict)
 
 
 def asked_with(run: Results, shares: pd.DataFrame) -> dict[str, list[str]]:

@@ -23,6 +23,7 @@ from .._inputs.datasets.sample_provenance import file_of
 from .._inputs.listing.trainers.sample_names import names_setting
 from .._metrics.registry import KINDS, REGIONS
 from .._records.verdict import METHOD, ModelVerdict, Verdict
+from .._run import paths
 from .._weights.pinned import weights_in
 from ..errors import VidmemError
 from .calibrated_thresholds import calibrated_thresholds
@@ -46,7 +47,7 @@ def verdict_of(run: Results) -> Verdict:
     """The verdict of a run, whose settings are its whole configuration."""
     scores = [run.scores(f"generated-{name}") for name in run.models]
     digests = CorpusDigests(clips for corpus in run.corpora for clips in run.clip_shards(f"corpus-{corpus}").each())
-    not_done = run.parts("detection/tables/not_done.parquet")
+    not_done = run.parts(paths.DETECTION_TABLE(name="not_done"))
     verdict = with_provenance(models_of(run), run.settings, scores, digests.sha256, not_done)
     verdict["provenance"]["corpus"] = digests.identity(run.settings)
     return verdict
@@ -58,7 +59,7 @@ def models_of(run: Results) -> dict[str, ModelVerdict]:
     calibrated = {corpus: calibrated_thresholds(run, corpus, stated) for corpus in run.corpora}
     rates = shares(run)
     calibrated_rates = shares(run, calibrated) if any(calibrated.values()) else None
-    files = {Path(path).stem: json.loads(Path(path).read_text(encoding="utf-8")) for path in run.files("models/*.json")}
+    files = {Path(path).stem: json.loads(Path(path).read_text(encoding="utf-8")) for path in run.files(paths.MODEL_RECORD)}
     doubts, shared = doubts_of(run), shared_matches(run)
     n_decisions = len(listed_decisions(run.settings["labels"]["file"]))
     named = {corpus: _named_clips(run, corpus) for corpus in run.corpora}
@@ -73,10 +74,10 @@ def models_of(run: Results) -> dict[str, ModelVerdict]:
             counts=counts_of(run, corpus),
             findings=findings_of(run, samples),
             real_findings=findings_of(run, f"corpus-{corpus}"),
-            is_verified=bool(run.files(f"verified/{samples}/*.parquet")),
+            is_verified=bool(run.files(paths.VERIFIED(set=samples))),
             scores=run.scores(samples),
             shares=rates,
-            regions=run.parts(f"regions/{samples}/*.parquet") if REGIONS in run.kinds else None,
+            regions=run.parts(paths.MATCHED_REGIONS(set=samples)) if REGIONS in run.kinds else None,
             coverage=coverage_of(run, name),
             doubt=doubts[name],
             in_force=run.in_force[corpus],

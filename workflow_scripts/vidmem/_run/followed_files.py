@@ -9,22 +9,18 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from .._base.json_objects import read_object
-
-WORKING_FOLDER = "follow"
-"""Folder in results/<run> with the intermediate files of `--follow`. Those of the workflow stay as they are."""
-NOTE = "followed.json"
-"""File in results/<run>: the name of each such output -> its modification time in nanoseconds."""
+from .paths import FOLLOWED
 
 
 def note_followed(root: Path, files: Iterable[Path]) -> None:
-    """Note that `--follow` has written some files below results/<run>."""
+    """Note that `--follow` has written some files of a run, each with its modification time in nanoseconds."""
     from .._base.store import save_json
 
     dates = {file.relative_to(root).as_posix(): file.stat().st_mtime_ns for file in files if file.is_file()}
-    save_json(root / NOTE, read_object(root / NOTE) | dates)
+    save_json(FOLLOWED.below(root), read_object(FOLLOWED.below(root)) | dates)
 
 
 def followed_files(root: Path) -> list[str]:
     """Paths of the noted files that no job has made again since."""
-    dates = {root / name: date for name, date in read_object(root / NOTE).items()}
+    dates = {root / name: date for name, date in read_object(FOLLOWED.below(root)).items()}
     return [file.as_posix() for file, date in dates.items() if file.is_file() and file.stat().st_mtime_ns == date]

@@ -12,6 +12,7 @@ from .._base.json_objects import read_object
 from .._base.machine.faults import suppress_file_faults
 from .._config.schema import Config
 from ..errors import VidmemError
+from . import paths
 
 MAX_SHARDS = 4096
 """As in the schema."""
@@ -20,9 +21,19 @@ ENOUGH_IDS = 32
 _REPEATED = re.compile(r"-repeat\d+$")
 
 
+def folder_of(config: Mapping[str, Any]) -> Path:
+    """The folder of the run that a configuration names."""
+    return paths.RESULTS / str(config.get("run"))
+
+
+def has_stored_work(root: Path) -> bool:
+    """Whether a run has frames, features or inversions, which hold only for the settings that it began with."""
+    return any(any(root.glob((folder / "*/*").pattern)) for folder in (paths.DATA, paths.INVERSIONS))
+
+
 def record_file(config: Mapping[str, Any]) -> Path:
     """The file that keeps the sharding of a run, and the number of GPUs and the defaults with which it began."""
-    return Path("results", str(config.get("run")), "sharding.json")
+    return paths.SHARDING.below(folder_of(config))
 
 
 def read_record(config: Mapping[str, Any]) -> Config:
@@ -57,10 +68,10 @@ def shards_of_files(folders: Sequence[Path], column: str, usual: int) -> int | N
         column: the column of the clip tables whose hash chooses the shard.
         usual: the answer if the ids are too few to rule it out.
     """
-    lists = [file for folder in folders for file in folder.glob("shards-*.json")]
+    lists = [file for folder in folders for file in folder.glob(paths.SHARD_LIST(kind="*").file_name)]
     if lists and (listed := read_object(max(lists, key=_modified)).get("clips")):
         return len(listed)
-    tables = [file for folder in folders for file in folder.glob("[0-9]*.clips.parquet")]
+    tables = [file for folder in folders for file in folder.glob(paths.CLIP_TABLE(shard="[0-9]*").file_name)]
     if not tables:
         return None
     possible = list(range(1, MAX_SHARDS + 1))

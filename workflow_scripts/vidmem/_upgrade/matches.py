@@ -12,6 +12,8 @@ from .._metrics.registry import KINDS
 from .._records.match import Match
 from .._records.verdict import Verdict
 from .._report.match_rows import COLUMNS, FLAGS, NUMBERS, SEED, SEED_TYPE, table_of
+from .._run import paths
+from .layout import former_path
 
 SCORED = ["model", "kind", "generated_id"]
 """The columns that tell the matches of 0.1.0 apart: it has one for each sample and kind."""
@@ -49,7 +51,7 @@ def with_scored_matches(strongest: pd.DataFrame, verdict: Verdict, root: Path | 
 
 def _scored_matches(verdict: Verdict, root: Path) -> Iterator[Match]:
     for name, model in verdict["models"].items():
-        file = root / "scores" / f"generated-{name}.parquet"
+        file = former_path(paths.SCORES).below(root, set=f"generated-{name}")
         kinds = {model[kind]["definition"]["metric"]: kind for kind in KINDS}
         for row in load_table(file).to_dict("records") if file.is_file() else ():
             if row["metric"] in kinds:

@@ -20,7 +20,7 @@ FIRST_THAT_GOES_ON = (0, 8)
 
 
 def check_unnumbered_run(root: Path, other_name: str) -> None:
-    """Check a run that states no number of its format. One of 0.8.0 has format 1, and needs no change.
+    """Check a run that states no number of its format. One of 0.8.0 has format 1.
 
     Args:
         other_name: how the user chooses another folder.

@@ -15,13 +15,14 @@ from typing import Any
 
 from .._base.json_objects import read_object
 from .._config.descriptors import CHOSEN, INTERCHANGEABLE, descriptors_in, weights_name
+from .._run import paths
 from ..errors import VidmemError
 from .choice import network_of
 from .fetch import file_name, holds
 from .pinned import Network
 
 
-def file_of(config: Mapping[str, Any], name: str, results: Path = Path("results")) -> Path:
+def file_of(config: Mapping[str, Any], name: str, results: Path = paths.RESULTS) -> Path:
     """Where the jobs of a run read the weights of a name. Nothing is downloaded or written."""
     network = network_of(config, name)
     usual, plain = results / "weights" / file_name(network), results / "weights" / name
@@ -50,7 +51,7 @@ def stored_networks(root: Path, record: Mapping[str, Any]) -> list[Network]:
         return networks
     from .._base.store import load_table
 
-    for table in sorted(root.glob("data/*/*.descriptors.parquet")):
+    for table in paths.DESCRIPTOR_ROWS.find(root):
         with suppress(VidmemError, KeyError, ValueError):  # the check of the results names a damaged table
             if marks := load_table(table, ["computed_by"])["computed_by"][:1].tolist():
                 return networks_in(marks)
@@ -60,6 +61,6 @@ def stored_networks(root: Path, record: Mapping[str, Any]) -> list[Network]:
 def _noted(root: Path) -> dict[str, str]:
     """File name -> hash of the weights that a run has noted in inputs.json."""
     with suppress(KeyError, TypeError):
-        notes = read_object(root / "inputs.json")
-        return {Path(path).name: notes[path]["content"] for path in notes if path.startswith("results/weights/")}
+        notes = read_object(paths.INPUT_NOTES.below(root))
+        return {Path(path).name: notes[path]["content"] for path in notes if Path(path).parent == paths.WEIGHTS}
     return {}

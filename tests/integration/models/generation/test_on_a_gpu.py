@@ -117,7 +117,7 @@ def test_a_new_audit_takes_its_gpus_and_keeps_its_layout(tmp_path, monkeypatch):
     assert laid_out(4, descriptors={"preset": "sscd-160"}) == (4, "sscd-160")
     (tmp_path / "results/r/data").mkdir(parents=True)
     assert laid_out(4) == (0, None)
-    (tmp_path / "results/r/sharding.json").write_text('{"gpus": 4}')
+    (tmp_path / "results/r/work/sharding.json").write_text('{"gpus": 4}')
     assert laid_out(0) == laid_out(8) == (4, "auto-288-gpu")
 
 

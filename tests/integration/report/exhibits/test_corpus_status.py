@@ -14,7 +14,7 @@ MOTION = {"k": 3, "filter": {"static": 0.1, "affine": 0.5, "entropy": 1.0}}
 
 def listed(folder, corpus, statuses, kinds=("clips",)):
     """Lists of one shard of a corpus, a clip of each status."""
-    place = folder / f"data/corpus-{corpus}"
+    place = folder / f"work/data/corpus-{corpus}"
     place.mkdir(parents=True)
     reasons = {status: "" if status == "ok" else "because" for status in statuses}
     rows = [

@@ -19,7 +19,7 @@ from workflow_helpers import ROOT
 @pytest.fixture
 def run(tmp_path):
     (tmp_path / "scores").mkdir()
-    files = [tmp_path / f"scores/{name}.parquet" for name in ("b", "a")]
+    files = [tmp_path / f"work/scores/{name}.parquet" for name in ("b", "a")]
     return Run(tmp_path, files, [tmp_path / f"figures/{name}.png" for name in ("one", "two")], {})
 
 
@@ -34,7 +34,7 @@ def plain():
 
 def test_only_declared_files_are_opened(run):
     assert run.file("scores/a.parquet") == str(run.root / "scores/a.parquet")
-    assert run.files("scores/*") == [str(run.root / f"scores/{name}.parquet") for name in ("b", "a")]
+    assert run.files("work/scores/*") == [str(run.root / f"work/scores/{name}.parquet") for name in ("b", "a")]
     with pytest.raises(VidmemError, match=r"(?s)job declares.*scores/c\.parquet.*FILES in rules"):
         run.scores("c")
 

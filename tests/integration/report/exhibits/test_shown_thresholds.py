@@ -10,7 +10,7 @@ SETTINGS = {"content": {"metric": "gsscd"}, "motion": {"metric": "cofs"}, "regio
 
 
 def test_only_the_metric_of_a_verdict_needs_negatives(tmp_path):
-    file = tmp_path / "thresholds.json"
+    file = tmp_path / "work/thresholds.json"
     missing = Threshold(None, rate=0.01, needs=100)
     save_in_force(file, {"films": {"gsscd": Threshold(0.78), "vsscd": missing, "cofs": missing}})
     run = Run(tmp_path, [file], [], SETTINGS)

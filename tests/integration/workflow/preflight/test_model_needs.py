@@ -39,7 +39,7 @@ def test_models_are_here_cut_short_to_fetch_gated_or_not_pinned(audit, tmp_path)
     (found,) = audit("Models", net={"path": "org/net"})
     assert (found.state, "its newest commit, which is then kept" in found.found) == ("fetch", True)
     (found,) = audit("Models", net={"path": "org/net", "revision": COMMIT})
-    assert (found.state, found.remedy) == ("fetch", f"{CALL} results/mine/models/net.json")
+    assert (found.state, found.remedy) == ("fetch", f"{CALL} results/mine/work/models/net.json")
     (found,) = audit("Models", net={"path": model_needs.GATED[0], "revision": COMMIT})
     assert (found.state, f"https://huggingface.co/{model_needs.GATED[0]}" in found.remedy) == ("missing", True)
     write_pipeline(tmp_path / f"hub/models--org--net/snapshots/{COMMIT}", unet=[(3,)])
@@ -87,7 +87,7 @@ def test_cut_weights_of_the_hub_are_removed_before_they_are_fetched_again(audit,
     blob.write_bytes(blob.read_bytes()[:-4])
     (found,) = audit("Models", net={"path": "org/net", "revision": COMMIT})
     assert found.state == "missing"
-    assert found.remedy == f"rm {weights} {blob} && {CALL} results/mine/models/net.json"
+    assert found.remedy == f"rm {weights} {blob} && {CALL} results/mine/work/models/net.json"
 
 
 def test_a_cached_repository_is_here_without_a_commit_only_if_it_is_whole(audit, tmp_path):
@@ -303,7 +303,7 @@ def test_components_that_lie_elsewhere_are_networks_by_themselves(audit, tmp_pat
     assert (adapter.state, memory.state, "250 B" in memory.found) == ("here", "here", True)
     assert not lacking(audit("Models", net={"components": {"motion_adapter": {"path": "./adapter"}}}))
     adapter, _ = components("org/adapter", revision=COMMIT)
-    assert adapter.remedy == f"{CALL} results/mine/models/net.json"
+    assert adapter.remedy == f"{CALL} results/mine/work/models/net.json"
     (tmp_path / f"hub/models--org--adapter/snapshots/{COMMIT}").parent.mkdir(parents=True)
     (tmp_path / "adapter").rename(tmp_path / f"hub/models--org--adapter/snapshots/{COMMIT}")
     assert components("org/adapter", revision=COMMIT)[0].state == "here"
@@ -321,19 +321,19 @@ def test_what_a_record_names_is_looked_for_again(audit, tmp_path):
     (part / "unet/config.json").unlink()
     assert lost_files(record, tmp_path / "hub") == ["adapter/unet/config.json"]
     (tmp_path / "results/mine/models").mkdir(parents=True)
-    (tmp_path / "results/mine/models/net.json").write_text(json.dumps(record))
+    (tmp_path / "results/mine/work/models/net.json").write_text(json.dumps(record))
     assert [need.state for need in audit("Models", net=place)] == ["here"]
     for path in sorted(held.rglob("*"), reverse=True):
         path.rmdir() if path.is_dir() else path.unlink()
     held.rmdir()
     assert lost_files(record, tmp_path / "hub")[:3] == names
     (found,) = audit("Models", net=place)
-    again = "snakemake --configfile a.yaml --cores 1 --force -- results/mine/models/net.json"
+    again = "snakemake --configfile a.yaml --cores 1 --force -- results/mine/work/models/net.json"
     assert (found.state, found.remedy) == ("fetch", again)
-    every = "snakemake --configfile a.yaml --cores 1 --forcerun results/mine/models/net.json -- fetch"
+    every = "snakemake --configfile a.yaml --cores 1 --forcerun results/mine/work/models/net.json -- fetch"
     assert verdict_line([found], CALL) == f"1 to fetch. All at once: {every}"
-    plain = fetch_command("snakemake --cores 1", "results/mine/models/net.json")
-    assert plain == "snakemake --cores 1 --force -- results/mine/models/net.json"
+    plain = fetch_command("snakemake --cores 1", "results/mine/work/models/net.json")
+    assert plain == "snakemake --cores 1 --force -- results/mine/work/models/net.json"
 
 
 def test_a_scheduler_of_another_noising_is_missing_before_the_first_job(audit, tmp_path):

@@ -79,7 +79,7 @@ def test_what_a_configuration_says_to_run_is_python_and_pinned(name):
 def makeable(config) -> set[str]:
     """Targets that bring something: models, conversions, data sets."""
     run, models = f"results/{config['run']}", named_models(config)
-    found = {f"{run}/models/{name}.json" for name in models}
+    found = {f"{run}/work/models/{name}.json" for name in models}
     found |= {f"{model['path']}/model_index.json" for model in models.values() if "checkpoint" in model}
     sources = [(name, source) for name, corpus in config["corpora"].items() for source in corpus["sources"]]
     return found | {f"{run}/corpora/{name}.{source['name']}.json" for name, source in sources if source["repository"]}
@@ -150,11 +150,11 @@ def test_on_an_empty_machine_every_configuration_says_how_to_get_each_thing(name
 
 
 @pytest.mark.parametrize(
-    "remedy", ["", f"{CALL} results/mine/models/other.json", f"{CALL} fetch", "put it somewhere", "ask us"]
+    "remedy", ["", f"{CALL} results/mine/work/models/other.json", f"{CALL} fetch", "put it somewhere", "ask us"]
 )
 def test_what_is_no_remedy_is_told(remedy):
     config = complete_config(
         yaml.safe_load((ROOT / "configs/your-model.yaml").read_text()), load_schema(SCHEMA, registered_names())
     )
     assert not is_remedy(remedy, config)
-    assert is_remedy(f"{CALL} results/mine/models/my-model.json", config)
+    assert is_remedy(f"{CALL} results/mine/work/models/my-model.json", config)

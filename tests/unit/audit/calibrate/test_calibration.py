@@ -104,7 +104,7 @@ def test_too_few_negatives_choose_no_threshold_and_say_how_many_it_takes(small_s
     few = choose_thresholds(scores, 0.01)["gsscd"]
     assert (few["threshold"], few["needs"]) == (None, 100)
     assert few["n_negative"] < 100
-    file, stated = tmp_path / "thresholds.json", {"content": "calibrated", "motion": 0.5}
+    file, stated = tmp_path / "work/thresholds.json", {"content": "calibrated", "motion": 0.5}
     save_in_force(file, {"small": choose_in_force(stated, choose_thresholds(scores, 0.01))})
     with pytest.raises(VidmemError, match="(?s)100 negatives.*corpus small.*rate of at least"):
         thresholds_of(file, "small", ["gsscd", "vsscd", "ofs_k"])

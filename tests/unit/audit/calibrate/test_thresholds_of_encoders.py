@@ -30,8 +30,8 @@ def test_a_threshold_is_calibrated_wherever_the_scores_lie(highest, copy):
     [([0.7] * 99, [0.99] * 8, "99"), ([0.7] * 100, [0.6] * 8, "0 of 8"), ([0.9995] * 100, [], "identical")],
 )
 def test_otherwise_there_is_none_and_motion_keeps_its_fallback(tmp_path, negatives, copies, words):
-    save_in_force(tmp_path / "thresholds.json", {"films": in_force(negatives, copies)})
-    thresholds = load_in_force(tmp_path / "thresholds.json")["films"]
+    save_in_force(tmp_path / "work/thresholds.json", {"films": in_force(negatives, copies)})
+    thresholds = load_in_force(tmp_path / "work/thresholds.json")["films"]
     assert math.isnan(thresholds["gsscd"].required("here"))
     assert words in thresholds["gsscd"].unused
     assert thresholds["cofs"].value == 0.5

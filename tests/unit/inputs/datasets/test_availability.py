@@ -210,7 +210,7 @@ def test_a_part_of_a_data_set_is_not_the_whole(tmp_path, monkeypatch, case):
     fill_cache(tmp_path / "hub", monkeypatch, files, listed)
     with pytest.raises(VidmemError, match=message) as caught:
         located(HUB)
-    again = "--force -- results/<run>/corpora/<corpus>.hub.json"  # a record may have outlived the files
+    again = "--force -- results/<run>/work/corpora/<corpus>.hub.json"  # a record may have outlived the files
     assert (again in caught.value.hint) == (case != "nothing wanted")
     with pytest.raises(VidmemError):
         fetch_corpus(HUB, tmp_path / "record.json")

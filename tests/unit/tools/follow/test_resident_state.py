@@ -36,7 +36,7 @@ def test_shards_follow_new_renamed_and_deleted_samples(tmp_path, monkeypatch):
     monkeypatch.setattr(sample_shards, "SMALL_SHARD", 2)
     audit = Audit(completed_config(with_source_keys("run", {"training": {"path": "a"}}, {"mine": {"path": "b"}})))
     audit.root = str(tmp_path)
-    folder = tmp_path / "data/generated-mine"
+    folder = tmp_path / "work/data/generated-mine"
     shards = sample_shards.SampleShards(audit, folder.name)
     values = {}
     updates = [

@@ -57,13 +57,13 @@ def test_own_runs_are_measured_by_their_files(tiny, tmp_path):
     for run, seconds in (("tiny", "8.0"), ("older", "4.0")):
         folder = tmp_path / run
         rows = pd.DataFrame({"clip_id": ["a"] * 16, "frame": range(16), "computed_by": ["sscd-288 12345"] * 16})
-        save_table(folder / "data/corpus-own/0.descriptors.parquet", rows)
-        save_table(folder / "data/generated-net/0.clips.parquet", pd.DataFrame({"status": ["ok", "ok", "failed"]}))
+        save_table(folder / "work/data/corpus-own/0.descriptors.parquet", rows)
+        save_table(folder / "work/data/generated-net/0.clips.parquet", pd.DataFrame({"status": ["ok", "ok", "failed"]}))
         for name in ("describe_frames/corpus-own.0", "describe_frames/gone.0", "generate_clips/net.0", "plot_x"):
-            path = folder / f"benchmarks/{name}.tsv"
+            path = folder / f"work/benchmarks/{name}.tsv"
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_text(f"s\th:m:s\n{seconds}\t0:00:08\n")
-        (folder / "benchmarks/empty.tsv").write_text("")
+        (folder / "work/benchmarks/empty.tsv").write_text("")
     rates = own_rates(tmp_path, "tiny", tiny, {"evaluation": 2.0})
     assert find_rate(rates, "describe_frames", "sscd-288", "frame").seconds == 0.5
     found = find_rate(rates, "./net", "6x32x16", "evaluation")
@@ -78,8 +78,10 @@ def test_own_runs_are_measured_by_their_files(tiny, tmp_path):
 
 def test_controls_tell_no_rate_of_frames(tiny, tmp_path):
     for name, seconds in (("corpus-own", 8), ("controls-own", 2)):
-        save_table(tmp_path / f"tiny/data/{name}/0.descriptors.parquet", pd.DataFrame({"computed_by": ["sscd-288 1"] * 16}))
-        save_text(tmp_path / f"tiny/benchmarks/describe_frames/{name}.0.tsv", f"s\n{seconds}\n")
+        save_table(
+            tmp_path / f"tiny/work/data/{name}/0.descriptors.parquet", pd.DataFrame({"computed_by": ["sscd-288 1"] * 16})
+        )
+        save_text(tmp_path / f"tiny/work/benchmarks/describe_frames/{name}.0.tsv", f"s\n{seconds}\n")
     assert find_rate(own_rates(tmp_path, "tiny", tiny, {"frame": 0}), "describe_frames", "sscd-288").seconds == 0.5
 
 

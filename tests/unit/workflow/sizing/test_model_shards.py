@@ -68,7 +68,7 @@ def test_a_run_that_has_begun_keeps_its_shards(keys, first, later):
     stated = generating(36, flow={"estimator": "raft-large"}, **keys)
     begun = sized(stated, available=first, is_minimum=bool(keys))
     keep_sharding(begun.config)
-    Path("results/sized/data/corpus-films/parts").mkdir(parents=True)
+    Path("results/sized/work/data/corpus-films/parts").mkdir(parents=True)
     resumed = sized(stated, available=later, is_minimum=bool(keys))
     assert (resumed.shards, resumed.sample_shards) == (begun.shards, begun.sample_shards)
 

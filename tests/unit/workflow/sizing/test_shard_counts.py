@@ -33,12 +33,12 @@ def store(name, text=""):
 
 def store_shard(name, column, shard, shards, rows):
     ids = (f"id-{number}" for number in count() if shard_of(f"id-{number}", shards) == shard)
-    save_table(store(f"data/{name}/{shard}.clips.parquet"), pd.DataFrame({column: list(islice(ids, rows))}))
+    save_table(store(f"work/data/{name}/{shard}.clips.parquet"), pd.DataFrame({column: list(islice(ids, rows))}))
 
 
 def begun(audit):
     keep_sharding(audit.config)
-    store("data/corpus-films/0.clips.parquet")
+    store("work/data/corpus-films/0.clips.parquet")
     return audit
 
 
@@ -90,7 +90,7 @@ def test_a_job_takes_what_the_start_of_its_run_has_found():
 
 
 def test_a_finished_run_without_a_record_keeps_its_shards():
-    store("data/corpus-films/shards-clips.json", json.dumps({"clips": [["0.clips.parquet", 1, 1]] * 2}))
+    store("work/data/corpus-films/shards-clips.json", json.dumps({"clips": [["0.clips.parquet", 1, 1]] * 2}))
     assert numbers(begun(sized(films(100_000)))) == numbers(sized(films(100_000))) == (2, 2, 2, 1)
 
 

@@ -13,6 +13,7 @@ from ..._base.identity import video_of
 from ..._base.store import stacked
 from ..._inputs.datasets.side_rows import is_clip
 from ..._metrics.registry import GSSCD
+from ..._run import paths
 from ..calibrate.calibration import by_negative
 from ..calibrate.scenes import DUPLICATE_SCORE, is_duplicate
 from ..calibrate.threshold_choice import negatives_of
@@ -55,15 +56,15 @@ def _unseen_clips(run: Results, corpus: str) -> Unseen:
     scores = scores[~scores["clip_id"].isin(clips.held_out.loc[~is_item, "clip_id"])]
     held_out_scores = scores[scores["clip_id"].isin(held_out["clip_id"])]
 
-    if run.files(f"verified/{name}/*.parquet"):
+    if run.files(paths.VERIFIED(set=name)):
         leaks = _verified_leaks(held_out_scores, run.verification(name))
     else:
         leaks = leaked(held_out_scores, limit_of_leaks(calibration, _duplicate_score(run, corpus), run.scale(corpus)))
 
     remaining = held_out[~held_out["clip_id"].isin(leaks["held_out"])]
     scores = scores[~scores["clip_id"].isin(leaks["held_out"])]
-    if run.files(f"data/{name}/excerpts.parquet"):  # several short videos may be one negative
-        scores = by_negative(scores, run.parts(f"data/{name}/excerpts.parquet"))
+    if run.files(paths.EXCERPTS(corpus=corpus)):  # several short videos may be one negative
+        scores = by_negative(scores, run.parts(paths.EXCERPTS(corpus=corpus)))
         remaining = held_out[held_out["clip_id"].isin(scores["clip_id"])]
     if len(usable(remaining)):
         return Unseen("heldout", remaining, scores, leaks)
@@ -74,7 +75,7 @@ def _unseen_clips(run: Results, corpus: str) -> Unseen:
 
 def training_scores(run: Results, corpus: str) -> pd.DataFrame:
     """The scores of a corpus's training items among the other sources; see left_out_scores."""
-    is_verified = bool(run.files(f"verified/corpus-{corpus}/*.parquet"))
+    is_verified = bool(run.files(paths.VERIFIED(set=f"corpus-{corpus}")))
     # The verifier names the duplicates, so no score makes one.
     duplicate_score = np.inf if is_verified else _duplicate_score(run, corpus)
     return left_out_scores(run.scores(f"calibration-{corpus}"), run.thresholds(corpus), duplicate_score)

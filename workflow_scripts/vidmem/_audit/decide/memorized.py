@@ -20,6 +20,7 @@ import pandas as pd
 
 from ..._base.identity import video_of
 from ..._metrics.registry import GSSCD
+from ..._run import paths
 from ..calibrate.margins import RealMargins, real_pairs
 from ..calibrate.rival_sources import rival_scores
 from ..calibrate.thresholds import PAPER_THRESHOLD
@@ -48,7 +49,7 @@ def ranked_real_items(findings: pd.DataFrame, run: Results, corpus: str) -> pd.D
     """Choose a required margin on each baseline of a corpus, and judge its items by it. A pass is a false positive."""
     rows = scored_rows(findings, "content")
     pairs = _pairs(rows, "video").assign(template=rows["template"])
-    table = f"data/corpus-{corpus}/excerpts.parquet"
+    table = paths.EXCERPTS(corpus=corpus)
     excerpts = run.parts(table) if run.files(table) else None
     references = run.descriptors(f"corpus-{corpus}") if _has_rivals(run, corpus) else None
     pairs = real_pairs(pairs, references, run.sources(corpus), excerpts, run.verification(f"corpus-{corpus}"))
@@ -106,7 +107,9 @@ def _pairs(rows: pd.DataFrame, query_column: str) -> pd.DataFrame:
 
 def _has_rivals(run: Results, corpus: str) -> bool:
     """Rivals are scored by GSSCD, so another metric goes by its score alone. So does a job without descriptors."""
-    return run.settings["content"]["metric"] == GSSCD and bool(run.files(f"data/corpus-{corpus}/shards-content.json"))
+    return run.settings["content"]["metric"] == GSSCD and bool(
+        run.files(paths.SHARD_LIST(set=f"corpus-{corpus}", kind="content"))
+    )
 
 
 def _least_score(run: Results, corpus: str) -> float:

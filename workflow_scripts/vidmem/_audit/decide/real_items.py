@@ -9,6 +9,7 @@ import pandas as pd
 from ..._base.identity import video_of
 from ..._base.store import stacked
 from ..._metrics.registry import GSSCD
+from ..._run import paths
 from ..calibrate.scenes import is_duplicate
 from ..sources.table import Sources
 from ..verify.grades import HELD_OUT, LEFT_OUT, OTHER_MOMENT
@@ -63,7 +64,7 @@ def _by_negative(tests: pd.DataFrame, run: Results, corpus: str) -> pd.DataFrame
 
     The two differ where several short videos together make one negative.
     """
-    excerpts = f"data/corpus-{corpus}/excerpts.parquet"
+    excerpts = paths.EXCERPTS(corpus=corpus)
     if not run.files(excerpts):
         return tests
     negative_of = run.parts(excerpts).set_index("clip_id")["group"]

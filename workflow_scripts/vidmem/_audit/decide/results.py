@@ -1,4 +1,4 @@
-"""The results of a run: every file by its name below results/<run>, and what the configuration says of the audit."""
+"""The results of a run: every file by its path in _run/paths.py, and what the configuration says of the audit."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from collections.abc import Callable, Hashable, Iterable, Mapping
 from fnmatch import translate
 from functools import cached_property, partial
 from pathlib import Path
-from typing import Any
+from typing import Any, Self
 
 import pandas as pd
 
@@ -21,6 +21,10 @@ from ..._config.descriptor_words import descriptor_of
 from ..._inputs.datasets.clip_frames import Frames
 from ..._metrics.motion_comparison import MotionComparison
 from ..._metrics.registry import KINDS, REGIONS
+from ..._run import paths
+from ..._run.opened import OpenRun
+from ..._run.paths import RunPath
+from ..._upgrade.layout import todays_name
 from ...errors import VidmemError
 from ..calibrate.thresholds import Threshold, load_in_force
 from ..extract.clip_features import ClipFeatures, listed_features
@@ -57,6 +61,20 @@ class Results:
         self._clip_shards: dict[str, ClipShards] = {}
         self._matched_sources: dict[str, Sources] = {}
         self._decisions: dict[tuple[str, str], Mapping[tuple[str, str, str], str]] = {}
+
+    @classmethod
+    def of(cls, run: OpenRun) -> Self:
+        """The results that a stage may read."""
+        results = cls(run.audit.root, run.files, run.settings)
+        results.computed = run.computed
+        return results
+
+    @classmethod
+    def stored(cls, root: Path, settings: Mapping[str, Any]) -> Self:
+        """All files in the folder of a finished run, whichever version of vidmem made it."""
+        results = cls(root, [], settings)
+        results._files = {todays_name(relative(path, root)): str(path) for path in sorted(root.rglob("*"))}
+        return results
 
     # What the configuration says.
 
@@ -97,36 +115,36 @@ class Results:
         """Let further files be opened, which this process has made in the meantime."""
         self._files |= {relative(path, self.root): str(path) for path in files}
 
-    def file(self, name: str) -> str:
-        """Path of a file by its name below the folder of the run.
+    def file(self, path: RunPath) -> str:
+        """Where a file of the run lies.
 
         Raises:
             VidmemError: the job does not declare it.
         """
-        if name not in self._files:
-            raise VidmemError("a file that the job declares", name, "its inputs", "FILES in rules/inputs/exhibits.smk")
-        return self._files[name]
+        if path.name not in self._files:
+            raise VidmemError("a file that the job declares", path.name, "its inputs", "FILES in rules/inputs/exhibits.smk")
+        return self._files[path.name]
 
-    def files(self, pattern: str) -> list[str]:
-        """Paths of the files whose names fit a pattern, in the order in which the job declares them."""
-        fits = re.compile(translate(pattern)).match
-        return [path for name, path in self._files.items() if fits(name)]
+    def files(self, path: RunPath) -> list[str]:
+        """The files that fit a path with open fields, in the order in which the job declares them."""
+        fits = re.compile(translate(path.pattern)).match
+        return [file for name, file in self._files.items() if fits(name)]
 
     def lists(self, kind: str) -> dict[str, str]:
         """Set of clips -> path of the list of its shards, of one kind."""
-        return {Path(path).parent.name: path for path in self.files(f"data/*/shards-{kind}.json")}
+        return {Path(path).parent.name: path for path in self.files(paths.SHARD_LIST(kind=kind))}
 
     def scores(self, clips: str) -> pd.DataFrame:
         """Scores of a set of clips, as score_clips writes them."""
-        self.file(f"scores/{clips}.parquet")  # its error names a file that the job does not declare
+        self.file(paths.SCORES(set=clips))  # its error names a file that the job does not declare
         return self.reviewed(clips, self.stored_scores(clips))
 
     def stored_scores(self, clips: str) -> pd.DataFrame:
         """The scores of a set without a person's decisions. The table is empty for `compare`, which stores no scores."""
-        paths = self.files(f"scores/{clips}.parquet")
-        if not paths:
+        files = self.files(paths.SCORES(set=clips))
+        if not files:
             return pd.DataFrame(columns=SCORE_COLUMNS)
-        return self.read_once(partial(load_table, paths[0]), paths[0])
+        return self.read_once(partial(load_table, files[0]), files[0])
 
     def reviewed(self, clips: str, scores: pd.DataFrame) -> pd.DataFrame:
         """Some scores of a set, with a person's decisions applied; see with_decisions."""
@@ -135,7 +153,7 @@ class Results:
             return scores
         decided = self.decisions(model)
         for kind in {kind for kind, *_ in decided}:
-            pattern = f"matches/{clips}/*.{kind}.parquet"
+            pattern = paths.MATCHES(set=clips, kind=kind)
             if self.files(pattern):  # the early answer has no matches by motion
                 scores = with_decisions(scores, decided, kind, self.settings[kind]["metric"], self.parts_once(pattern))
         return scores
@@ -155,8 +173,8 @@ class Results:
     def clip_shards(self, clips: str) -> ClipShards:
         """Clip table of a set, as a stream or by id."""
         if clips not in self._clip_shards:
-            lists = self.files(f"data/{clips}/shards-*.json")  # that of the flows may have only the paired videos
-            self._clip_shards[clips] = ClipShards.listed(min(lists, key=lambda path: path.endswith("motion.json")))
+            lists = self.files(paths.SHARD_LIST(set=clips))  # that of the flows may have only the paired videos
+            self._clip_shards[clips] = ClipShards.listed(min(lists, key=paths.SHARD_LIST(kind="motion").fits))
         return self._clip_shards[clips]
 
     def clips(self, clips: str) -> pd.DataFrame:
@@ -167,27 +185,27 @@ class Results:
         """Features of a set of clips, of all or of the chosen ones; see listed_features."""
         wanted = None if chosen is None else set(chosen)
         listed = "content" if kind == REGIONS else kind  # regions are listed as descriptors are
-        return listed_features(self.file(f"data/{clips}/shards-{kind}.json"), listed, wanted)
+        return listed_features(self.file(paths.SHARD_LIST(set=clips, kind=kind)), listed, wanted)
 
-    def parts(self, pattern: str) -> pd.DataFrame:
-        """Tables whose files fit a pattern, as one."""
-        return load_tables(self.files(pattern))
+    def parts(self, path: RunPath) -> pd.DataFrame:
+        """The tables that fit a path with open fields, as one."""
+        return load_tables(self.files(path))
 
-    def parts_once(self, pattern: str) -> pd.DataFrame:
+    def parts_once(self, path: RunPath) -> pd.DataFrame:
         """The same as `parts`, but the files are read only at the first call."""
-        return self.read_once(partial(self.parts, pattern), ("parts", pattern))
+        return self.read_once(partial(self.parts, path), ("parts", path))
 
     def verification(self, clips: str) -> pd.DataFrame:
         """The verifier's table of a set; see _audit/verify/grades.py. It is empty if the job declares no such files."""
-        pattern = f"verified/{clips}/*.parquet"
+        pattern = paths.VERIFIED(set=clips)
         return self.parts_once(pattern) if self.files(pattern) else verification_table()
 
     def sources(self, corpus: str) -> Sources:
         """The training sources of a corpus. Without a table of them, as in `compare`, each video is a source by itself."""
-        paths = self.files(f"data/corpus-{corpus}/sources.parquet")
+        files = self.files(paths.SOURCES(corpus=corpus))
 
         def load() -> Sources:
-            return Sources.load(paths[0]) if paths else Sources()
+            return Sources.load(files[0]) if files else Sources()
 
         return self.compute_once(load, ("sources", corpus))
 
@@ -200,7 +218,7 @@ class Results:
 
     def descriptors(self, clips: str) -> ReferenceShards:
         """The descriptors of a set, of which one shard is open at a time."""
-        return ReferenceShards.listed(self.file(f"data/{clips}/shards-content.json"), "content")
+        return ReferenceShards.listed(self.file(paths.SHARD_LIST(set=clips, kind="content")), "content")
 
     def thresholds(self, corpus: str) -> dict[str, float]:
         """Metric -> threshold in force on a corpus; NaN if the calibration had too few negatives."""
@@ -213,11 +231,11 @@ class Results:
     @cached_property
     def in_force(self) -> dict[str, dict[str, Threshold]]:
         """Corpus -> metric -> the threshold in force, with how it was chosen."""
-        return load_in_force(self.file("thresholds.json"))
+        return load_in_force(self.file(paths.THRESHOLDS))
 
     def comparison(self, corpus: str) -> MotionComparison:
         """How motion is compared on a corpus."""
-        return MotionComparison.of(self.settings["motion"], self.file(f"background/{corpus}.parquet"))
+        return MotionComparison.of(self.settings["motion"], self.file(paths.BACKGROUND(corpus=corpus)))
 
     @cached_property
     def frames(self) -> Frames:
@@ -233,7 +251,7 @@ class Results:
         dtype = options.pop("dtype", {})
         if isinstance(dtype, dict):
             dtype = dict.fromkeys(_USER_TEXTS, str) | dtype
-        return load_csv(self.file(f"tables/{name}.csv"), dtype=dtype, **options)
+        return load_csv(self.file(paths.TABLE(name=name)), dtype=dtype, **options)
 
     def compute_once[Value](self, compute: Callable[[], Value], key: Hashable) -> Value:
         """As read_once, for a value that a further sample does not change. `--follow` keeps these between updates."""

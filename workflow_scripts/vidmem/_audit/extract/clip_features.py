@@ -7,7 +7,6 @@ from dataclasses import dataclass, fields, replace
 from functools import cached_property
 from itertools import accumulate
 from pathlib import Path
-from typing import Any
 
 import numpy as np
 import pandas as pd
@@ -219,12 +218,6 @@ def load_queries(
         return [name for name in query_clips(table) if chosen is None or name in chosen]
 
     return _load_some(clips, arrays, rows, names_of, range(len(clips)))
-
-
-def queries_of_part(inputs: Any) -> ClipFeatures:
-    """The query clips among the inputs of a job, which Audit.looked_up has named. A spare part has none."""
-    chosen = () if hasattr(inputs, "spare") else None
-    return load_queries(inputs.query_clips, inputs.query_arrays, inputs.query_rows, chosen)
 
 
 def load_chosen(clips: ShardFiles, arrays: ShardFiles, rows: ShardFiles, chosen: Collection[str]) -> ClipFeatures:

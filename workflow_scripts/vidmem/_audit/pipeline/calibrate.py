@@ -26,7 +26,7 @@ from ..calibrate.calibration import background_level, calibration_scores
 from ..calibrate.control_sets import apart
 from ..calibrate.margins import same_recordings, with_takes_marked
 from ..calibrate.nearest_references import References
-from ..calibrate.negatives import MATCHES_PER_EXCERPT, excerpt_of, items_of, narrowed, seconds_of
+from ..calibrate.negatives import MATCHES_PER_EXCERPT, excerpt_of, items_of, narrowed
 from ..calibrate.scenes import DUPLICATE_SCORE
 from ..calibrate.threshold_choice import choose_thresholds
 from ..extract.clip_features import ClipFeatures
@@ -39,7 +39,6 @@ from ..sources.table import Sources, Versions
 from ..verify.candidates import GROUP_SEARCH_DEPTH, keyframes_of, look_up
 from ..verify.grades import HELD_OUT, LEFT_OUT
 from .controls import search_controls
-from .real_items import excerpts_of
 from .real_motion import matches_by, motion_thresholds, search_real_motion
 from .records import Baseline, Corpus, Matches, Negatives, Queries, Settings
 from .search import search, videos_of
@@ -85,27 +84,6 @@ def calibrate(
     for metric, choice in thresholds.items():
         LOGGER.info("%s: %s negatives of %s, threshold %s", metric, choice["n_negative"], choice["needs"], choice["threshold"])
     return Baseline(scores, thresholds)
-
-
-def search_real_videos(corpus: Corpus, samples: Queries, settings: Settings) -> tuple[Negatives, Matches]:
-    """Search and verify excerpts of real videos that are as long as the samples.
-
-    Returns:
-        The negatives for `calibrate`, and the matches of the held-out videos, which are the baseline of the rates.
-    """
-    excerpts = excerpts_of(corpus.clip_shards, corpus.sources, [seconds_of(samples.clips)], settings)
-    matches = search_negatives(corpus, excerpts, settings)
-    held_out = search_held_out(matches, excerpts, settings)
-    return Negatives(excerpts, matches.content, matches.verification), held_out
-
-
-def search_held_out(negatives: Matches, excerpts: pd.DataFrame, settings: Settings) -> Matches:
-    """The matches of the held-out videos by content and by motion, as a search of samples gives them."""
-    corpus = negatives.corpus
-    if not settings.whole:
-        return search(Queries({kind: corpus.held_out(kind) for kind in ("content", "motion")}), corpus, settings)
-    moving = Queries({"motion": narrowed(corpus.held_out("motion"), excerpts)}, corpus.footage)
-    return replace(search(moving, corpus, settings), content=held_out_matches(negatives, settings))
 
 
 def search_negatives(corpus: Corpus, excerpts: pd.DataFrame, settings: Settings, part: tuple[int, int] = (0, 1)) -> Matches:

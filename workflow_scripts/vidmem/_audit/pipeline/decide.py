@@ -13,6 +13,7 @@ import pandas as pd
 from ..._base.store import load_table, stacked
 from ..._metrics.registry import CONTINUATION, KINDS, OWN, REGIONS, aligning_metrics
 from ..._records.values import Kind
+from ..._run import paths
 from ..decide.baseline_choice import chosen_baseline
 from ..decide.dismissed import dismissed_pairs, is_dismissed
 from ..decide.evidence import Evidence
@@ -30,8 +31,6 @@ from ..decide.table import (
 )
 from ..verify.grades import HELD_OUT, LEFT_OUT, SAMPLE, verification_table
 from .records import Matches
-
-FINDINGS = "findings.parquet"
 
 
 def decide(run: Results) -> pd.DataFrame:
@@ -51,10 +50,10 @@ def findings_of(run: Results, name: str) -> pd.DataFrame:
 
     A job that comes before `decide`, such as the early answer, has no such table. It decides on the set at the first call.
     """
-    if not run.files(FINDINGS):
+    if not run.files(paths.FINDINGS):
         return run.read_once(lambda: _decide_set(run, name), ("findings", name))
-    table = run.read_once(lambda: load_table(run.file(FINDINGS)), FINDINGS)
-    of_set = run.read_once(lambda: table[table["set"] == name].drop(columns="set"), (FINDINGS, name))
+    table = run.read_once(lambda: load_table(run.file(paths.FINDINGS)), paths.FINDINGS)
+    of_set = run.read_once(lambda: table[table["set"] == name].drop(columns="set"), (paths.FINDINGS, name))
     return of_set.reset_index(drop=True)
 
 
@@ -80,7 +79,7 @@ def _decide_set(run: Results, name: str) -> pd.DataFrame:
 
 def _has_sources(run: Results, corpus: str) -> bool:
     """Whether the training sources of a corpus are known. `compare` knows none, and has no real items either."""
-    return bool(run.files(f"data/corpus-{corpus}/sources.parquet"))
+    return bool(run.files(paths.SOURCES(corpus=corpus)))
 
 
 def _model_findings(run: Results, model: str, real: pd.DataFrame | None) -> pd.DataFrame:
@@ -90,7 +89,7 @@ def _model_findings(run: Results, model: str, real: pd.DataFrame | None) -> pd.D
     scores = run.stored_scores(name)
 
     # Judge each pair by its score, by the verifier's test and by a person's review.
-    kinds = [kind for kind in KINDS if run.files(f"matches/{name}/*.{kind}.parquet")]
+    kinds = [kind for kind in KINDS if run.files(paths.MATCHES(set=name, kind=kind))]
     tables = [sample_findings(_searched(run, model, kind, scores), _opinion(run, model, kind)) for kind in kinds]
     if REGIONS in run.kinds:
         of_regions = scores[scores["metric"] == run.settings[REGIONS]["metric"]]
@@ -111,7 +110,7 @@ def _against_chosen_baselines(ranked: dict[str, pd.DataFrame], real: pd.DataFram
     """The findings of ranked_samples, each kind against the baseline that counts for it."""
     if not (real["counted"] & (real["role"] == HELD_OUT)).any():
         return ranked[LEFT_OUT]
-    is_verified = bool(run.files(f"verified/generated-{model}/*.parquet"))
+    is_verified = bool(run.files(paths.VERIFIED(set=f"generated-{model}")))
     chosen = {}
     for kind in run.kinds:
         against_training, against_held_out = (
@@ -126,7 +125,7 @@ def _searched(run: Results, model: str, kind: str, scores: pd.DataFrame) -> Sear
     name = f"generated-{model}"
     corpus = run.models[model]["corpus"]
     metric = run.settings[kind]["metric"]
-    has_segments = kind == "content" and run.files(f"segments/{name}/*.parquet")
+    has_segments = kind == "content" and run.files(paths.SEGMENTS(set=name))
     return Searched(
         kind=kind,
         metric=metric,
@@ -134,8 +133,8 @@ def _searched(run: Results, model: str, kind: str, scores: pd.DataFrame) -> Sear
         samples=run.clips(name),
         sources=_aligned_clips(run, corpus, kind),
         has_videos=run.clip_shards(f"corpus-{corpus}").has_videos,
-        matches=run.parts_once(f"matches/{name}/*.{kind}.parquet"),
-        segments=run.parts(f"segments/{name}/*.parquet") if has_segments else None,
+        matches=run.parts_once(paths.MATCHES(set=name, kind=kind)),
+        segments=run.parts(paths.SEGMENTS(set=name)) if has_segments else None,
         verification=run.verification(name) if kind == "content" else verification_table(),
         with_targets=scores.rename(columns={"clip_id": "query", "match": "reference", "value": "score"}),
         window=run.settings["motion"]["k"] if kind == "motion" else 1,
@@ -147,7 +146,7 @@ def _aligned_clips(run: Results, corpus: str, kind: str) -> pd.DataFrame:
     metric = run.settings[kind]["metric"]
     names: set[str] = set()
     for model in run.models_on(corpus) if metric in aligning_metrics() else ():
-        if run.files(pattern := f"matches/generated-{model}/*.{kind}.parquet"):
+        if run.files(pattern := paths.MATCHES(set=f"generated-{model}", kind=kind)):
             matches = run.parts_once(pattern)
             names.update(matches.loc[matches["metric"] == metric, "reference"])
     return run.clip_shards(f"corpus-{corpus}").rows(names)

@@ -87,7 +87,7 @@ def as_queries(found: Extracted, settings: Settings, folder: Path, size: Sequenc
     groups = LISTED_SHARDS["content"] | LISTED_SHARDS["motion"]
     if size:
         groups |= LISTED_SHARDS["frames"]
-    paths = {group: str(folder / f"0.{ending}") for group, ending in groups.items()}
+    paths = {group: str(folder / path(shard=0).file_name) for group, path in groups.items()}
     save_shard(found, settings, paths, size or ())
     files = {kind: [paths[group] for group in LISTED[kind]] for kind in KINDS}
     features: dict[str, ClipFeatures] = {

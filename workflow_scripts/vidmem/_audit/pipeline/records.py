@@ -21,6 +21,7 @@ from ..._inputs.datasets.reading import Wanted
 from ..._inputs.datasets.recording import Recording, Recordings
 from ..._metrics.motion_comparison import MotionComparison
 from ..._metrics.registry import GSSCD, KINDS
+from ..._run.paths import WEIGHTS
 from ..calibrate.scenes import DUPLICATE_SCORE
 from ..extract.clip_features import ClipFeatures, load_queries
 from ..extract.indexing import Describer, Features, as_set
@@ -100,7 +101,7 @@ class Settings:
     size: tuple[int, int] = (256, 256)
     fit: str = "crop"
     longest_s: float = LONGEST_VIDEO_S
-    describe: Describer = field(default_factory=lambda: Describer("sscd-288", "results/weights/sscd_int8"))
+    describe: Describer = field(default_factory=lambda: Describer("sscd-288", WEIGHTS / "sscd_int8"))
     flow: Flow = field(default_factory=Flow)
     flow_weights: Path | None = None
     search: Search = field(default_factory=Search)

@@ -1,7 +1,7 @@
 """Extract a shard of a corpus without repeating work: after a kill, and after the stated part of the corpus has grown.
 
 A job looks its videos up in the pieces of earlier jobs, extracts the others, and then writes the shard from both.
-The pieces of a job lie in extracted/<set>/<kinds of features>/<shard>-of-<shards>/ among the results of the run.
+The pieces of a job lie in <set>/<kinds of features>/<shard>-of-<shards>/ below the run's folder EXTRACTED.
 
 Special cases:
     * Finished shards are kept for a growing corpus only if a source states `fraction` or `repeated_captions`. This needs no
@@ -31,7 +31,6 @@ from typing import Any
 from ..._base.cache import library_hash
 from ..._base.checksums import recipe_of
 from ..._base.identity import hash_text
-from ..._base.job_recipes import job_recipe
 from ..._base.logs import LOGGER
 from ..._base.machine.faults import suppress_file_faults
 from ..._base.plugins import LAYOUT_GROUP, digest_plugin
@@ -41,6 +40,8 @@ from ..._inputs.datasets.items.places import files_of
 from ..._inputs.datasets.reading import wanted_of
 from ..._inputs.datasets.recording import Recording
 from ..._inputs.listing.corpus import folder_state
+from ..._run.opened import OpenRun
+from ..._run.paths import EXTRACTED
 from ...errors import USABLE, ClipError, VidmemError
 from .extract import Extracted, extract, flow_mark
 from .files import kinds_in, save_shard
@@ -78,27 +79,32 @@ class ShardJob:
     may_grow: bool = False
 
     @classmethod
-    def of(cls, job: Any, corpus: str, shards: int) -> ShardJob:
-        """The job of the object `snakemake` of a script."""
-        method = {name: value for name, value in job.params.items() if name not in _OF_THE_LISTING}
-        clips = job.input.get("clips")
-        sources = job.config["corpora"][corpus]["sources"]
+    def of(cls, run: OpenRun, corpus: str, shard: str, clip_table: str = "") -> ShardJob | None:
+        """The job that a run is opened for; None outside the workflow, where nothing resumes.
+
+        Args:
+            clip_table: that of the shard, if an earlier job has read its videos.
+        """
+        if run.job is None:
+            return None
+        method = {name: value for name, value in run.job.parameters.items() if name not in _OF_THE_LISTING}
+        sources = run.config["corpora"][corpus]["sources"]
         own = cls(
-            folder=Path(job.output[0]).parents[2] / "extracted" / f"corpus-{corpus}",
-            shard=int(job.wildcards.shard.removeprefix(PAIRED)),
-            shards=shards,
+            folder=run.path(EXTRACTED) / f"corpus-{corpus}",
+            shard=int(shard.removeprefix(PAIRED)),
+            shards=run.audit.shard_count(corpus),
             method=json.dumps(method, sort_keys=True),
-            recipe=job_recipe(job.params, Path(job.log[0])) + (recipe_of(clips) if clips else ""),
+            recipe=run.job.recipe + (recipe_of(clip_table) if clip_table else ""),
             may_grow=any("fraction" in source or "repeated_captions" in source for source in sources),
         )
-        if not job.wildcards.shard.startswith(PAIRED):
+        if not shard.startswith(PAIRED):
             return own
         # The paired videos are listed again with every new model or label, and most of them stay.
         return replace(
             own,
             folder=own.folder.with_name(f"{PAIRED}{corpus}"),
-            shards=job.config["sample_shards"],
-            recipe=f"{own.recipe} {os.stat(clips).st_mtime_ns}",
+            shards=run.config["sample_shards"],
+            recipe=f"{own.recipe} {os.stat(clip_table).st_mtime_ns}",
             may_grow=True,
         )
 

@@ -1,4 +1,4 @@
-"""The features and frames of a growing set of samples, in a few shards.
+"""The features and frames of a growing set of samples in a few shards, and their matches in one part.
 
 One shard would be written again for each new sample, and a shard for each would slow every reader down.
 So new samples join the last shard, and that is merged into the one before it once it is large enough.
@@ -17,13 +17,15 @@ from ..._base.shards import LISTED, load_shards, save_shards
 from ..._base.store import ArrayWriter, load_array, load_table, save_table, stacked
 from ..._config.audit import Audit
 from ..._inputs.video.stored_frames import writing_frames
+from ..._metrics.registry import KINDS
+from ..._run import paths
 
 SMALL_SHARD = 32
 """A shard with fewer samples always takes the new ones."""
 SIZE_RATIO = 8
 """Any other shard stays as it is while it has more than so many times the samples of those after it."""
 NEW = 0
-"""The shard to which RunFolder saves the new samples."""
+"""The shard and the part to which the stages save the new samples."""
 
 Names = Mapping[str, str]
 """The stored id of each sample that stays -> its id from now on."""
@@ -33,12 +35,14 @@ class SampleShards:
     """The shards of the set `name` of an audit with one shard of samples."""
 
     def __init__(self, audit: Audit, name: str) -> None:
-        self._folder = Path(audit.root, "data", name)
-        self._lists = {kind: audit.lists(kind, [name])[0] for kind in ("clips", "frames", "content", "motion")}
+        self._folder = paths.SET.below(audit.root, set=name)
+        self._lists = {kind: audit.shard_list(kind, name) for kind in ("clips", "frames", *KINDS)}
         self._groups = {kind: audit.listed_shards(name, kind) for kind in self._lists}
         self._size = audit.frame_size(name)
         self._numbers = count(NEW + 1)
         self._clips: dict[int, pd.DataFrame] = {}
+        tables = [*(paths.MATCHES(kind=kind) for kind in KINDS), paths.VERIFIED, *([paths.SEGMENTS] if audit.whole else [])]
+        self._matches: dict[str, list[pd.DataFrame]] = {audit.path(table, set=name, part=NEW): [] for table in tables}
 
     def update(self, kept: Names, has_new: bool) -> None:
         """Keep some of the stored samples, add those of the shard NEW, and list the result as the shards of the set."""
@@ -58,6 +62,17 @@ class SampleShards:
         for kind, groups in self._groups.items():
             save_shards(self._lists[kind], {group: self._files(kind, group, list(self._clips)) for group in groups})
         self._delete_unlisted()
+        self._join_matches(kept, has_new)
+
+    def _join_matches(self, kept: Names, has_new: bool) -> None:
+        """Save the matches of the samples that stay together with those of the new ones, in whose place they come."""
+        for path, earlier in self._matches.items():
+            tables = [renamed(table, "query", kept) for table in earlier]
+            if has_new:
+                tables.append(load_table(path))
+            joined = stacked(tables).sort_values("query", kind="stable", ignore_index=True) if earlier else tables[0]
+            save_table(path, joined)
+            self._matches[path] = [joined]
 
     def _files(self, kind: str, group: str, shards: list[int]) -> list[str]:
         """The files of some shards in a group of LISTED_SHARDS; none for frames that are not stored."""

@@ -1,19 +1,13 @@
-"""Make the settings of the steps from the configuration of an audit, or of one of its jobs."""
+"""Make the settings of the steps from the configuration of an audit."""
 
 from __future__ import annotations
 
-import os
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from typing import Any
 
-import cv2
-
-from ..._base.logs import start_logging
-from ..._base.machine.devices import device_of_job
-from ..._config.audit import FLOW_FOLLOWS, Audit
+from ..._config.audit import Audit
 from ..._config.coverage import LONGEST_VIDEO_S
 from ..._config.first_pass import has_first_pass
 from ..extract.indexing import Describer
@@ -56,26 +50,3 @@ def settings_of(
         threads=threads,
         shards=len(audit.shards_of(name)),
     )
-
-
-def _set_of_job(job: Any) -> str:
-    """The name of the set of videos that a job works on, such as 'corpus-films'."""
-    if job.wildcards.get("set"):
-        return job.wildcards.get("set")
-    if job.wildcards.get("model"):
-        return f"generated-{job.wildcards.get('model')}"
-    corpus = job.wildcards.get("corpus") or job.params.corpus
-    return f"corpus-{corpus}"
-
-
-def start_job(job: Any) -> Settings:
-    """Start the log of a job, given the object `snakemake` of its script, and return the settings for its set."""
-    start_logging(job.log[0], job.scriptdir, job.params)
-    # Only optical flow gains from OpenCV's threads. In other jobs they would spin while the network needs the cores.
-    cv2.setNumThreads(job.threads if job.output.get("flows") else 1)
-    name = _set_of_job(job)
-    weights = job.input.get("weights") or ""
-    device = device_of_job(job.config["device"], job.resources.get("gpu", 0))
-    settings = settings_of(Audit(job.config), name, weights, job.input.get("flow_weights", ()), job.threads, device)
-    search = section_of(Search, job.params.get("search", {}))  # a rule may keep it off the GPU
-    return replace(settings, search=search, flow_follows=settings.whole and FLOW_FOLLOWS in os.environ)

@@ -18,6 +18,7 @@ from pathlib import Path, PurePosixPath
 from ..._base.file_faults import file_fault
 from ..._base.hub import download_with_retries
 from ..._base.lists.list_files import READERS
+from ..._run import paths
 from ...errors import FORCED, VidmemError
 from ..datasets.layouts import LAYOUTS
 
@@ -114,7 +115,7 @@ def _snapshot(source: dict, **settings: bool) -> Path:
 
 def _fetch_again(source: dict) -> str:
     """Command that fetches a data set again. It is forced: the record of an earlier fetch outlives files in the cache."""
-    record = f"results/<run>/corpora/<corpus>.{source['name']}.json"
+    record = f"{paths.run_folder('<run>')}/{paths.CORPUS_RECORD(source=source['name']).shown}"
     call = f"snakemake --cores 1 --configfile <yours>{FORCED}{record}"
     return f"run the fetch stage where there is a network: {call} (preflight prints it in full)"
 

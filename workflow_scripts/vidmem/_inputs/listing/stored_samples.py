@@ -10,11 +10,13 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from ..._run import paths
+from ..._upgrade.layout import former_path
 from ...errors import VidmemError
 from ..datasets.items.item import Item, Place
 from ..datasets.items.places import STORED, part_text
 
-TABLES = "[0-9]*.clips.parquet"
+TABLES = paths.CLIP_TABLE(shard="[0-9]*").file_name
 CONDITIONING = ("first_frame", "given_frames", "drop_frames", "size")
 """The keys in the provenance of a sample that say which frames of its target the model was given."""
 
@@ -31,7 +33,9 @@ class StoredSample(NamedTuple):
 
 def has_stored_samples(path: Path | str) -> bool:
     """Whether a path is the folder of a run with the samples of one model."""
-    return Path(path).resolve().match("data/generated-*") and any(Path(path).glob(TABLES))
+    samples = paths.SET(set="generated-*")
+    is_set = any(layout.fits(Path(path).resolve()) for layout in (samples, former_path(samples)))
+    return is_set and any(Path(path).glob(TABLES))
 
 
 def stored_samples(name: str, path: Path | str) -> Iterator[StoredSample]:
@@ -43,7 +47,7 @@ def stored_samples(name: str, path: Path | str) -> Iterator[StoredSample]:
     from ..._base.store import load_table
 
     for table in sorted(Path(path).glob(TABLES)):
-        frames = table.with_name(table.name.replace("clips.parquet", "frames.npy"))
+        frames = table.with_name(paths.FRAMES(shard=table.name.partition(".")[0]).file_name)
         for row in load_table(table).to_dict("records"):
             about = json.loads(row["provenance"])
             if about.get("kind") == "files":

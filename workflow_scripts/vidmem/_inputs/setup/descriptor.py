@@ -26,7 +26,8 @@ from ..._config.descriptors import (
     weights_name,
 )
 from ..._config.schema import Config
-from ..._run.record import read_record, record_file, update_record
+from ..._run.paths import WEIGHTS
+from ..._run.record import folder_of, has_stored_work, read_record, update_record
 from ..._weights.choice import choose_networks
 from ..._weights.fetch import cached_weights, find_in
 from ..._weights.named_files import named_network, network_of_variable
@@ -37,7 +38,6 @@ STATED = "descriptor"
 """Key of the run's record: the descriptor that the user stated last."""
 TAKEN = "descriptors"
 """Key of the run's record: the descriptors of the last start. '' stands for the audit's, and a name for an inversion's."""
-WEIGHTS = Path("results/weights")
 
 
 def restate_descriptor(config: Config, is_job: bool = False) -> str | None:
@@ -100,14 +100,13 @@ def changes_scale(config: Config, descriptor: str | None, weights: str | None) -
 
 
 def _has_results(config: Config) -> bool:
-    root = record_file(config).parent
-    return any(root.glob("data/*/*")) or any(root.glob("inversion/*/*"))
+    return has_stored_work(folder_of(config))
 
 
 def _kept_networks(config: Config, record: Mapping[str, Any]) -> list[Network]:
     """What a run was made with. One without results keeps only a named file, and takes the released verdict's networks."""
     if _has_results(config):
-        return stored_networks(record_file(config).parent, record)
+        return stored_networks(folder_of(config), record)
     named = [Network(**fields) for fields in record.get(CHOSEN, {}).values() if fields["is_named"]]
     return named + [_obtainable(network) for network in networks_in(_released_marks(config))]
 

@@ -12,7 +12,8 @@ from typing import Any
 from ..._base.text import on_one_line
 from ..._config.schema import Config
 from ..._config.strict_yaml import read_strictly
-from ..._run.door import NAME_OPTION, RESULTS, RunFolder
+from ..._run.door import NAME_OPTION, RunFolder
+from ..._run.paths import RESULTS
 from ..._tools.split.folder import SplitFolder
 from ...errors import VidmemError
 from ..datasets.items.item import is_unread

@@ -20,7 +20,9 @@ from ..._config.checks import OF_FOLDERS
 from ..._config.completion import complete_config
 from ..._config.schema import Config, load_schema, resolve
 from ..._config.strict_yaml import read_strictly
-from ..._run.door import NAME_OPTION, RESULTS, RunFolder
+from ..._run import paths
+from ..._run.door import NAME_OPTION, RunFolder
+from ..._run.paths import RESULTS
 from ..._upgrade.verdicts import load_verdict
 from ...errors import VidmemError
 from ..datasets.items.item import VIDEO_SUFFIXES, Item, readable
@@ -312,10 +314,10 @@ def labels_of(folders: Sequence[Path]) -> list[str]:
     >>> labels_of([Path("/a/samples")]), labels_of([Path("/step-1/samples"), Path("/step-2/samples")])
     (['samples'], ['step-1-samples', 'step-2-samples'])
     """
-    paths, depth = [folder.resolve().parts[1:] for folder in folders], 1
-    while len({"-".join(parts[-depth:]) for parts in paths}) < len({*paths}) and depth < max(map(len, paths)):
+    places, depth = [folder.resolve().parts[1:] for folder in folders], 1
+    while len({"-".join(parts[-depth:]) for parts in places}) < len({*places}) and depth < max(map(len, places)):
         depth += 1
-    return ["-".join(parts[-depth:]) for parts in paths]
+    return ["-".join(parts[-depth:]) for parts in places]
 
 
 def name_of(text: str) -> str:
@@ -450,8 +452,8 @@ def has_results(root: Path) -> bool:
     with suppress(OSError, ValueError, KeyError):
         if answers := [path for name in ("verdict.json", "content.json") if (path := root / name).exists()]:
             models = (model for path in answers for model in load_verdict(path)["models"].values())
-            return any(model["content"]["share"] is not None for model in models) or (root / "models").exists()
-    return any(root.glob("**/data/*/*"))
+            return any(model["content"]["share"] is not None for model in models) or paths.MODEL_RECORDS.below(root).exists()
+    return any(paths.SHARD_FILE.find(folder) for folder in (root, paths.FOLLOW.below(root)))
 
 
 def _check_same(file: Path, stored: _Keys, settings: _Keys) -> None:

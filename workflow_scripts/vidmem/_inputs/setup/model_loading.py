@@ -27,7 +27,7 @@ from ..._models.built_sizes import count_parameters
 from ..._models.fitting.choice import Loading, loading_line, stated_loading
 from ..._models.fitting.generation import PLACED_BY_OTHERS, Generation, is_placed_by_others
 from ..._models.fitting.machines import H100, UNSEEN_GPU, Machine, machine_of_run
-from ..._run.record import read_record, record_file
+from ..._run.record import folder_of, read_record
 from ...errors import VidmemError
 from .saved_model import settings_of_model
 from .user_edits import Key, check_written, flat_values, has_samples, set_values
@@ -108,7 +108,7 @@ def _machine_of(device: str, others: Sequence[str]) -> Machine:
 
 def _keys_of_samples(stored: Config, name: str) -> Config:
     """The keys with which the stored samples of a model were generated; {} if there are none."""
-    if name not in stored.get("models", {}) or not has_samples(record_file(stored).parent, name):
+    if name not in stored.get("models", {}) or not has_samples(folder_of(stored), name):
         return {}
     return read_record(stored).get("generated", {}).get(name, stored["models"][name])
 

@@ -19,7 +19,8 @@ from ..._base.json_objects import section
 from ..._base.machine.faults import suppress_file_faults
 from ..._config.completion import over_preset, preset_of
 from ..._config.schema import Config, fill_defaults
-from ..._run.record import read_record, record_file, update_record
+from ..._run import paths
+from ..._run.record import folder_of, has_stored_work, read_record, update_record
 from ..._upgrade.defaults import former_defaults
 from ...errors import VidmemError
 from .user_edits import flat_values
@@ -46,8 +47,8 @@ def add_defaults(config: Config, schema: Config, is_job: bool = False) -> Defaul
     Returns:
         What the run must record; None for a run from before such records, which keeps the defaults of its time.
     """
-    record, root = read_record(config), record_file(config).parent
-    has_results = any(root.glob("data/*/*")) or any(root.glob("inversion/*/*"))
+    record, root = read_record(config), folder_of(config)
+    has_results = has_stored_work(root)
     if record and RECORDED not in record and has_results:
         for key, value in former_defaults(config).items():
             if _is_open(config, schema, key):
@@ -66,7 +67,9 @@ def add_defaults(config: Config, schema: Config, is_job: bool = False) -> Defaul
         if names[-1] == "captions":  # the first prompt of a folder may come at any time
             return has_results and value != "none"
         of_pipeline = f"models.{names[0]}.pipeline"  # the settings of another pipeline would not fit
-        return recorded.get(of_pipeline) == pipelines.get(of_pipeline) and any(root.glob(f"data/generated-{names[0]}/*"))
+        return recorded.get(of_pipeline) == pipelines.get(of_pipeline) and bool(
+            (paths.SET / "*").find(root, set=f"generated-{names[0]}")
+        )
 
     defaults = {key: value for key, value in recorded.items() if is_job or binds(key, value)} | pipelines
     usual = _UsualValues(config, schema)

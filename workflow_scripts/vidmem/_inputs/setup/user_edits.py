@@ -20,6 +20,7 @@ from ..._base.run_marks import WRITTEN
 from ..._config.completion import check_schema
 from ..._config.schema import Config, load_schema
 from ..._config.strict_yaml import read_strictly
+from ..._run import paths
 from ..._run.door import RunFolder
 from ...errors import VidmemError
 
@@ -29,7 +30,7 @@ Key = tuple[str, ...]
 
 def has_samples(results: Path, model: str) -> bool:
     """Whether a model has generated anything into the folder of a run."""
-    return any(results.glob(f"data/generated-{model}/**/*.npy"))
+    return any(paths.SET.below(results, set=f"generated-{model}").rglob("*.npy"))
 
 
 def edits_of(file: Path) -> dict[Key, Any]:

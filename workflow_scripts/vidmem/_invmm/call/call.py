@@ -36,6 +36,7 @@ from ..._models.named_function import call_function, split_name
 from ..._models.networks.precision import networks_of, swaps_weights
 from ..._models.signatures import call_of
 from ..._models.wrapping.pipelines import WrappedPipeline
+from ..._run import paths
 from ..._run.door import RunFolder
 from ..._upgrade.caches import remove_old_frames
 from ..._upgrade.inversions import checkpoint_recipe, has_blanked_prompts
@@ -68,7 +69,6 @@ from .result import InversionResult, save_result
 from .settings import Settings, settings_of
 from .store import Store
 
-LOADING = "loading.json"
 """File with the number format of the inversions in a folder."""
 
 
@@ -236,7 +236,7 @@ def run(prepared: Prepared, folder: Path) -> InversionResult:
     if network.is_named:  # a later call names none, and the file may have moved by then
         fetch_weights(network, folder / file_name(network))
     weights = local_weights(network, folder)
-    save_json(folder / "weights.json", asdict(network) | {"sha256": weights_hash(weights)})
+    save_json(paths.INVERT_WEIGHTS.below(folder), asdict(network) | {"sha256": weights_hash(weights)})
     if network.name in INTERCHANGEABLE:
         inversion["descriptor"] = settings.inversion["descriptor"] = with_network(inversion["descriptor"], network.name)
     describe = load_describer(str(weights), inversion["descriptor"], torch.get_num_threads())
@@ -245,17 +245,17 @@ def run(prepared: Prepared, folder: Path) -> InversionResult:
     lent: AbstractContextManager = nullcontext() if prepared.pipeline is None else borrowed(prepared.pipeline)
     with lent, torch.inference_mode(False), torch.enable_grad():
         if prepared.pipeline is None:
-            model = fetch_and_load(inversion, Device(device), folder / "model.json")
-            save_json(folder / LOADING, {"dtype": inversion["dtype"]})
-            files = [hash_file(path) for path in (folder / "model.json", weights)]
-            digest: str | None = digest_of_record(folder / "model.json")
+            model = fetch_and_load(inversion, Device(device), paths.INVERT_MODEL.below(folder))
+            save_json(paths.INVERT_LOADING.below(folder), {"dtype": inversion["dtype"]})
+            files = [hash_file(path) for path in (paths.INVERT_MODEL.below(folder), weights)]
+            digest: str | None = digest_of_record(paths.INVERT_MODEL.below(folder))
         else:
             model, digest = model_around(prepared.pipeline, inversion), prepared.digest
             files = [digest or "", hash_file(weights)]
         recipe = checkpoint_recipe(inversion_recipe(RECIPES["invert_images"], inversion))
         identity = hash_text(files, inversion_keys(inversion), recipe)
         # The weights of the caller's own pipeline may change between two calls, so nothing of it is kept.
-        store = Store(folder / "inversions", identity) if digest else Store(None, "")
+        store = Store(paths.INVERT_STATES.below(folder), identity) if digest else Store(None, "")
         items = (model.as_drawn(frames) for _, frames, reason in read_items(settings.corpus, settings.items) if not reason)
         judge = ReplicaJudge(describe, items, layout_weights_of(PRESETS[inversion["descriptor"]], weights))
         inverter = Inverter(model, settings.plan, describe, options.seed, slots=1, judge=judge)
@@ -273,7 +273,9 @@ def run(prepared: Prepared, folder: Path) -> InversionResult:
 def _network_of(inversion: Config, options: Options, folder: Path) -> Network:
     """The network of the tests. Stored inversions keep theirs, which is SSCD unless their folder names another."""
     descriptor = section(read_object(folder / "invmm.json"), "settings").get("descriptor")
-    stored: dict[str, Any] = {"name": weights_name(descriptor) if descriptor else SSCD} | read_object(folder / "weights.json")
+    stored: dict[str, Any] = {"name": weights_name(descriptor) if descriptor else SSCD} | read_object(
+        paths.INVERT_WEIGHTS.below(folder)
+    )
     kept = [Network(**stored)] if "sha256" in stored and any(folder.glob("inversions/*")) else []
     is_open = options.descriptor is None or options.descriptor.startswith(AUTO)
     return choose_for_inversion(inversion["descriptor"], is_open, options.weights, kept, folder)
@@ -283,9 +285,9 @@ def with_stored_dtype(prepared: Prepared, folder: Path) -> Prepared:
     """Go on in the number format of the stored inversions. Another device might choose another one, and start them again."""
     if prepared.options.dtype or prepared.folder is None or not any(folder.glob("inversions/*.checkpoint")):
         return prepared
-    if read_object(folder / "model.json").get("path") != prepared.settings.inversion["path"]:
+    if read_object(paths.INVERT_MODEL.below(folder)).get("path") != prepared.settings.inversion["path"]:
         return prepared
-    stored = read_object(folder / LOADING)
+    stored = read_object(paths.INVERT_LOADING.below(folder))
     return replace(prepared, options=replace(prepared.options, dtype=stored.get("dtype")))
 
 

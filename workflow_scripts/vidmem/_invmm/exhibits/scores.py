@@ -28,6 +28,7 @@ from ..._report.exhibits.run import Run
 from ..._report.exhibits.table_files import area, counted
 from ..._report.exhibits.table_layouts import side_by_side
 from ..._report.exhibits.table_words import FEW_IMAGES, duplication, term
+from ..._run import paths
 from ..method.acceptance import SIMILARITY
 from ..method.chance import COLUMNS as CHANCE_COLUMNS
 from ..method.chance import inverted_row
@@ -110,10 +111,9 @@ def _by_factor(factors: pd.DataFrame) -> pd.DataFrame:
 
 def inverted(run: Run) -> tuple[pd.DataFrame, pd.DataFrame, pd.DataFrame]:
     """Scores of every image and seed, acceptance by chance, and evidence of membership, of all inversions."""
-    parts: dict[str, list[str]] = {"[0-9]*": SCORE_COLUMNS, "chance": CHANCE_COLUMNS, "membership": []}
+    tables = {paths.INVERSION_SCORES(shard="[0-9]*"): SCORE_COLUMNS, paths.CHANCE: CHANCE_COLUMNS, paths.MEMBERSHIP: []}
     scores, probes, evidence = (
-        run.parts(f"inversion/*/{name}.parquet") if run.files(f"inversion/*/{name}.parquet") else pd.DataFrame(columns=columns)
-        for name, columns in parts.items()
+        run.parts(path) if run.files(path) else pd.DataFrame(columns=columns) for path, columns in tables.items()
     )
     descriptors = {name: inversion["descriptor"] for name, inversion in run.settings["inversions"].items()}
     scores = scores.reindex(columns=SCORE_COLUMNS).astype({"test": object, "verified": "boolean"}).fillna({"test": SIMILARITY})
@@ -128,7 +128,7 @@ def inverted(run: Run) -> tuple[pd.DataFrame, pd.DataFrame, pd.DataFrame]:
 def samples_of(run: Run, scores: pd.DataFrame) -> list[dict]:
     """Rows of inversion_samples for some images of all inversions."""
     corpora = {name: inversion["corpus"] for name, inversion in run.settings["inversions"].items()}
-    noise = {name: list(map(Path, run.files(f"inversion/{name}/*.safetensors"))) for name in corpora}
+    noise = {name: list(map(Path, run.files(paths.INVERTED_NOISE(inversion=name)))) for name in corpora}
     rows = sample_rows(choose_images(scores), noise, run.frames, corpora)
     return [row | {"label": run.label_of(row["label"])} for row in rows]
 

@@ -17,8 +17,8 @@ FILES = Layout(
         "keep.txt": "Only the videos and images to keep. Do not clean a folder by it.",
         "kept-lists/": "Your lists, such as `metadata.csv`, without the rows of dropped items. A list that needs no change is "
         "not there.",
-        "duplicates.yaml, .written.yaml, .vidmem-run.json, inputs.json, sharding.json, data/, logs/": "The configuration and "
-        "[working files](working-files.md), as in an audit. There are further such folders.",
+        "duplicates.yaml, .written.yaml, .vidmem-run.json, inputs.json, work/": "The configuration and "
+        "[working files](working-files.md), as in an audit.",
     },
     {
         "kept-rows.json": "For each array or TIFF stack: the indices of the items to keep, from 0.",

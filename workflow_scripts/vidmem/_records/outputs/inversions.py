@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from .layout import Layout
+from ..._run import paths
+from .layout import Layout, shown
 from .shared import AUC
 
 _INVERSION = {"model": "Name of the inversion."}
@@ -175,10 +176,14 @@ INVERT_FILES = Layout(
         "earlier-<digest>/": "A run with other settings, or without an earlier item, moves the three files above to this "
         "folder.",
         "options.json": "The options that the command was given. A repeated command keeps those that it leaves out.",
-        "model.json, weights.json": "The hashes of the model's files, and that of the weights of the descriptor.",
+        shown(
+            paths.INVERT_MODEL, paths.INVERT_WEIGHTS
+        ): "The hashes of the model's files, and that of the weights of the descriptor.",
         ".vidmem-run.json": "It marks the folder as that of a run.",
-        "loading.json": "The number format in which a repeated command goes on.",
-        "inversions/": "Serves only to resume, and may be deleted. It takes about 250 MB for each video of Wan's default size.",
+        shown(paths.INVERT_LOADING): "The number format in which a repeated command goes on.",
+        shown(
+            paths.INVERT_STATES / ""
+        ): "Serves only to resume, and may be deleted. It takes about 250 MB for each video of Wan's default size.",
     },
     title="Files of `vidmem invert`",
 )

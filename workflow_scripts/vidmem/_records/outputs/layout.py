@@ -9,6 +9,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 
+from ..._run.paths import RunPath
+
 
 @dataclass(frozen=True)
 class Layout:
@@ -42,6 +44,11 @@ class Layout:
     def names_before(self, name: str) -> list[str]:
         """The first columns of a table, for a writer that leaves `name` and the following ones to a later step."""
         return self.names[: self.names.index(name)]
+
+
+def shown(*files: RunPath) -> str:
+    """Some paths of a run as the name of an entry, or as the path of a layout."""
+    return ", ".join(file.shown for file in files)
 
 
 def split_names(entries: Iterable[str]) -> list[str]:

@@ -5,11 +5,12 @@ Their writers keep their own lists of columns, because an import of this module 
 
 from __future__ import annotations
 
-from .layout import Layout
+from ..._run import paths
+from .layout import Layout, shown
 from .shared import REASON_CODE, STATUS
 
 CLIP_TABLE = Layout(
-    "data/<set>/<shard>.clips.parquet",
+    shown(paths.CLIP_TABLE),
     "A row for each clip of a set, whether it could be read or not. A column that does not apply is empty. For whole videos, "
     "`count`, `pixels` and `information` describe the first window. A sample lacks the model's first `drop_frames` frames, "
     "although its recorded guidance covers them.",
@@ -53,7 +54,7 @@ PROVENANCE = Layout(
     title="Provenance",
 )
 GUIDANCE = Layout(
-    "data/generated-<model>/<shard>.{guidance,probe}.parquet",
+    shown(paths.SHARD_FILE(set="generated-{model}", ending="{guidance,probe}.parquet")),
     "What the [detectors](methods/detection.md) read while a sample is generated.",
     {
         "clip_id, prompt_id": "The sample, and its prompt.",
@@ -65,7 +66,7 @@ GUIDANCE = Layout(
     title="Guidance",
 )
 ADJUSTED = Layout(
-    "data/mitigated-<name>/<shard>.adjusted.parquet",
+    shown(paths.ADJUSTMENTS(set="mitigated-{name}")),
     "A row for each sample of a mitigation.",
     {
         "clip_id, prompt_id": "The sample, and its prompt.",
@@ -101,7 +102,7 @@ _PAIR = {
     "query_frame, reference_frame": "The matching frames. For motion, they are the first frame pairs.",
 }
 NEIGHBOURS = Layout(
-    "matches/<set>/<part>.{content,motion,regions}.parquet",
+    shown(paths.MATCHES(kind="{content,motion,regions}")),
     "A row for each clip and each of its best matches.",
     {
         **_PAIR,
@@ -120,7 +121,7 @@ NEIGHBOURS = Layout(
     title="Nearest neighbours",
 )
 VERIFIED = Layout(
-    "verified/<set>/<part>.parquet",
+    shown(paths.VERIFIED),
     "What [verification](methods/verification.md) saw in each pair. Your decisions, and frames that the model was given, are "
     "not yet taken into account.",
     {
@@ -144,7 +145,7 @@ VERIFIED = Layout(
     title="Verified pairs",
 )
 MATCHED_REGIONS = Layout(
-    "regions/<set>/<part>.parquet",
+    shown(paths.MATCHED_REGIONS),
     "The best match of a region of each clip.",
     {
         ", ".join(NEIGHBOURS.names): "As for the [nearest neighbours](#nearest-neighbours), with refined boxes.",
@@ -158,7 +159,7 @@ MATCHED_REGIONS = Layout(
     title="Matched regions",
 )
 SCORES = Layout(
-    "scores/{corpus,generated,mitigated}-<name>.parquet",
+    shown(paths.SCORES(set="{corpus,generated,mitigated}-{name}")),
     "A row for each clip and metric.",
     {
         "clip_id, prompt_id": "The clip, and its prompt.",
@@ -172,7 +173,7 @@ SCORES = Layout(
     title="Scores of clips",
 )
 CALIBRATION_SCORES = Layout(
-    "scores/calibration-<corpus>.parquet",
+    shown(paths.CALIBRATION_SCORES),
     "The scores of the controls, and of the negatives, which are real clips without a true match.",
     {
         "metric, preset": "The metric, and its network or flow estimator.",
@@ -196,7 +197,7 @@ CALIBRATION_SCORES = Layout(
 _NEGATIVES = "Number of negatives, and the number that the rate requires."
 _UNUSED = "Why the calibrated threshold is not used."
 CALIBRATED_THRESHOLDS = Layout(
-    "scores/thresholds-<corpus>.json",
+    shown(paths.CALIBRATED_THRESHOLDS),
     "An entry for each metric.",
     {
         "<metric>.threshold": "The threshold; null if there are too few negatives.",
@@ -210,7 +211,7 @@ CALIBRATED_THRESHOLDS = Layout(
     title="Calibrated thresholds",
 )
 THRESHOLDS = Layout(
-    "thresholds.json",
+    shown(paths.THRESHOLDS),
     "An entry for each corpus and metric.",
     {
         "<corpus>.<metric>.value": "The threshold; null if the calibration supports none.",

@@ -16,6 +16,7 @@ from ..._config.coverage import has_only_pairs
 from ..._config.descriptor_words import DEFAULT_DESCRIPTOR, full_name, is_sscd
 from ..._metrics.registry import KINDS, REGIONS, metric_label
 from ..._records.values import Kind
+from ..._run import paths
 from ..no_threshold import NO_THRESHOLD, ONLY_COPIES
 from ..phrases import ONLY_PAIRS
 from .run import Run
@@ -33,7 +34,7 @@ GIVEN_FRAMES = "Flagged samples leave out those that start from a held-out video
 def evidence_of(run: Run, model: str) -> list[Evidence]:
     """What the answer on a model counts, for each kind of memorization."""
     findings, real = (findings_of(run, name) for name in (f"generated-{model}", f"corpus-{run.models[model]['corpus']}"))
-    is_verified = bool(run.files(f"verified/generated-{model}/*.parquet"))
+    is_verified = bool(run.files(paths.VERIFIED(set=f"generated-{model}")))
     return [Evidence.of(cast(Kind, kind), findings, real, run.settings, is_verified) for kind in run.kinds]
 
 

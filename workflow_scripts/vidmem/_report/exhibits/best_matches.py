@@ -12,6 +12,7 @@ from ..._base.store import load_table, stacked
 from ..._inputs.datasets.clip_frames import Frames
 from ..._inputs.datasets.sample_provenance import file_of
 from ..._inputs.video.frames import fit_frames
+from ..._run import paths
 from ..privacy import private_samples
 from .playable_clips import side_by_side
 from .run import Run
@@ -131,7 +132,7 @@ def load_pairs(
 
 def best_of_models(run: Run, metric: str, count: int, still: bool | None = None, around: bool = False) -> dict[str, list[Pair]]:
     """Best matches of every model of a run by a metric; see load_pairs."""
-    scores = [run.file(f"scores/generated-{name}.parquet") for name in run.models]
+    scores = [run.file(paths.SCORES(set=f"generated-{name}")) for name in run.models]
     return load_pairs(run.models, scores, run.frames, metric, count, still, around)
 
 

@@ -60,6 +60,9 @@ TABLES = {
     "invmm_membership": Entry("inversion", "InvMM", "memorization against membership", "invmm"),
     "invmm_chance": Entry("inversion", "InvMM", "replication without inversion, and false positives", "invmm"),
 }
+PRINTED_TABLES = [name for name in TABLES if name != "clips"]
+"""The tables that `vidmem tables` also writes for readers. That of all training items is written in parts, as CSV only."""
+PRINTED_ENDINGS = ("md", "tex")
 FIGURES = {
     "best_matches": Entry("matches", "Matches", "the best matches of every model by content", "gallery"),
     "matches_near_threshold": Entry("matches", "Matches", "matches of every model around the threshold", "gallery"),

@@ -15,6 +15,7 @@ from ..._base.store import save_csv
 from ..._base.text import short_name
 from ..._config.audit import PLAYED
 from ..._records.outputs.findings import VIDEO_PAIRS
+from ..._run import paths
 from .best_matches import Pair, best_of_models, playing_frames
 from .playable_clips import save_mp4
 from .run import Run
@@ -29,7 +30,7 @@ def make(run: Run) -> None:
     """Make the clips of the only model of the settings, and their index."""
     ((model, pairs),) = best_of_models(run, run.settings["content"]["metric"], PLAYED).items()
     for rank in range(1, PLAYED + 1):
-        path = run.made(f"clips/{model}-{rank}.mp4")
+        path = run.made(paths.PLAYABLE_CLIP(model=model, rank=rank))
         if rank > len(pairs):
             LOGGER.warning("%s has only %d matches, so %s is grey", model, len(pairs), Path(path).name)
             save_mp4(path, np.full((8, 64, 128, 3), 128, np.uint8), 8.0)
@@ -37,7 +38,7 @@ def make(run: Run) -> None:
         pair = pairs[rank - 1]
         fps = max(1.0, run.frames.fps(f"generated-{model}", pair.generated))
         save_mp4(path, playing_frames(pair, run.frames, run.models[model]["corpus"], 1), fps, title=pair.file)
-    save_csv(run.made(f"clips/{model}.csv"), clip_index(model, pairs))
+    save_csv(run.made(paths.CLIP_INDEX(model=model)), clip_index(model, pairs))
 
 
 def clip_index(model: str, pairs: Sequence[Pair]) -> pd.DataFrame:

@@ -14,6 +14,7 @@ from matplotlib.ticker import MaxNLocator
 from ..._base.statistics import negatives_needed
 from ..._base.text import some
 from ..._models.generation.detector_records import DETECTORS
+from ..._run import paths
 from ..._video_paper.detection.evaluation import RATE, detector_scores, metric_case, planted_cases, step_values
 from ..._video_paper.detection.probed_model import ModelGuidance
 from ..._video_paper.detection.tables import FEWEST_MOVING, JUDGED, judged_tables, probed_models, verdicts_of
@@ -41,7 +42,7 @@ def make(run: Run) -> None:
     """Make the tables and figures of a run."""
     probed = probed_models(run)
     if run.settings.get("_judged"):  # the workflow has made them with these settings; a program has not
-        tables = {name: run.parts(f"detection/tables/{name}.parquet") for name in JUDGED}
+        tables = {name: run.parts(paths.DETECTION_TABLE(name=name)) for name in JUDGED}
     else:
         tables = judged_tables(run, probed)
     labels = {name: run.label_of(name) for name in run.models}

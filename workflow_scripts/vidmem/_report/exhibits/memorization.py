@@ -19,6 +19,7 @@ from ..._base.text import as_stated
 from ..._config.descriptor_words import DEFAULT_DESCRIPTOR, content_labels
 from ..._metrics.registry import KINDS
 from ..._records.outputs.findings import COPIES as COPIES_TABLE
+from ..._run import paths
 from ..clip_rows import save_training_clips
 from ..match_rows import matches_table
 from ..rate_tables import copies_rows, shares
@@ -54,9 +55,9 @@ def make(run: Run) -> None:
     matches = matches_table(run)
     strongest = matches.dropna(subset="score").sort_values(["memorized", "flagged", "score"], ascending=False)
     run.save_table("matches", matches, strongest)
-    if "tables/versions.csv" in run.outputs:
+    if run.makes(paths.TABLE(name="versions")):
         run.save_table("versions", versions_table(run))
-    found = save_training_clips(run, Path(run.made("tables/clips.csv")))
+    found = save_training_clips(run, Path(run.made(paths.TABLE(name="clips"))))
     run.save_table("training_to_fix", _items_to_fix(run, found))
     run.draw("score_distributions", lambda: scores_figure(run, evidence))
     labels = [run.label_of(model) for model in copies["model"]]

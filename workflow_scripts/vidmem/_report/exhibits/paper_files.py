@@ -14,6 +14,7 @@ import matplotlib.pyplot as plt
 import pandas as pd
 
 from ..._base.store import save_csv, save_text
+from ..._run import paths
 from .column_figures import words_figure
 from .latex_tables import latex_comment, to_latex
 from .latex_text import as_latex, as_paragraph
@@ -104,8 +105,8 @@ def draw_paper_figure(run: Run, name: str, make: Callable[[], PaperFigure]) -> N
 
     If a table has that name, the float is <name>_figure.tex.
     """
-    stem = Path(run.made(f"paper/{name}.png")).with_suffix("")
-    if f"paper/{name}.csv" in run.outputs:
+    stem = Path(run.made(paths.PAPER_FILE(name=f"{name}.png"))).with_suffix("")
+    if run.makes(paths.PAPER_FILE(name=f"{name}.csv")):
         stem = _beside(stem, "figure")
 
     def figure() -> plt.Figure:
@@ -119,7 +120,7 @@ def draw_paper_figure(run: Run, name: str, make: Callable[[], PaperFigure]) -> N
 
     for earlier in (stem, _beside(stem, "notes")):  # a figure that fails must not keep the words of an earlier run
         _remove(earlier)
-    run.draw(name, figure, "paper")
+    run.draw(name, figure, paths.PAPER)
 
 
 def _figure_float(name: str, label: str, height: float, caption: str) -> str:

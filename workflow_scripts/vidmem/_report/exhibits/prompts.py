@@ -9,6 +9,7 @@ import pandas as pd
 from ..._base.store import save_table
 from ..._base.table_parts import StoredParts
 from ..._base.text import on_one_line
+from ..._run import paths
 from .run import Run
 
 PROMPT_COLUMNS = (
@@ -21,12 +22,15 @@ PROMPT_COLUMNS = (
 def make(run: Run) -> None:
     """Make the table of a run."""
     limit = run.settings["curation"]["table_rows"]
-    stored = {Path(path).stem.removeprefix("curated-"): StoredParts(path) for path in run.files("prompts/curated-*.parquet")}
+    stored = {
+        Path(path).stem.removeprefix("curated-"): StoredParts(path)
+        for path in run.files(paths.CURATED_PROMPTS(ending="parquet"))
+    }
     curated = {corpus: table.rows(0, limit or table.n_rows) for corpus, table in stored.items()}
     table = pd.concat([prompt_rows(*entry, limit) for entry in curated.items()], ignore_index=True)
     run.save_table("prompts", table, table.dropna(subset="rank"))
     exact = pd.concat([first_prompts(*entry, limit) for entry in curated.items()], ignore_index=True)
-    save_table(run.made("tables/prompts.csv").removesuffix(".csv") + ".parquet", exact)
+    save_table(run.made(paths.TABLE(name="prompts")).removesuffix(".csv") + ".parquet", exact)
 
 
 def first_prompts(corpus: str, curated: pd.DataFrame, limit: int) -> pd.DataFrame:

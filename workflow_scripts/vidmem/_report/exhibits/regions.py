@@ -16,6 +16,7 @@ from ..._inputs.video.regions import Box, box_of, cut_region, overlap_of
 from ..._metrics.registry import GSSCD, REGIONS, metric_of
 from ..._records.match import Match
 from ..._records.outputs import validation
+from ..._run import paths
 from ..region_places import with_region
 from .best_matches import best_pairs, pairs_to_send, run_row
 from .column_figures import WIDTH, Panel, page_figure, words_figure
@@ -42,7 +43,7 @@ def make(run: Run) -> None:
 def found_parts(run: Run, corpus: str) -> tuple[pd.DataFrame, pd.DataFrame]:
     """Copies of a part that are found, and strangers that are taken for one; see region_rows and stranger_rows."""
     metric, controls = run.settings[REGIONS]["metric"], f"controls-{corpus}"
-    known = run.clips(controls), run.scores(controls), run.parts(f"regions/{controls}/*.parquet")
+    known = run.clips(controls), run.scores(controls), run.parts(paths.MATCHED_REGIONS(set=controls))
     scores = run.scores(f"calibration-{corpus}")
     asked = scores[(scores["metric"] == metric) & (scores["kind"] != "positive") & scores["value"].notna()]
     strangers = scores, BestFrames(run, corpus, asked).align, run.thresholds(corpus)
@@ -74,7 +75,7 @@ class BestFrames:
 def panel_rows(run: Run, model: str) -> list[dict]:
     """Rows of region_panel for the best matches of a model."""
     about, metric, rows = run.models[model], run.settings[REGIONS]["metric"], []
-    regions = run.parts(f"regions/generated-{model}/*.parquet").set_index("query")
+    regions = run.parts(paths.MATCHED_REGIONS(set=f"generated-{model}")).set_index("query")
     made = run.clips(f"generated-{model}").set_index("clip_id")
     count = max(2, MOST // len(run.models))
     pairs = best_pairs(model, run.scores(f"generated-{model}"), run.frames, about["corpus"], metric, count)

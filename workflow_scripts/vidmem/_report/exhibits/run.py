@@ -6,7 +6,7 @@ import math
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from pathlib import Path
-from typing import Any
+from typing import Any, Self
 
 import matplotlib.pyplot as plt
 import pandas as pd
@@ -17,31 +17,50 @@ from ..._base.logs import LOGGER
 from ..._base.machine.faults import raise_if_machine_fault
 from ..._base.machine.system import relative
 from ..._base.statistics import IntervalRule
+from ..._base.store import save_csv
 from ..._metrics.registry import metric_label, metric_names
+from ..._run import paths
+from ..._run.opened import OpenRun
+from ..._run.paths import RunPath
 from ...errors import VidmemError
 from .column_figures import words_figure
 from .figures import save_figure
-from .table_files import Exhibit, save_exhibit
+from .table_files import Exhibit, first_rows
 from .table_layouts import LAYOUTS, printed
 from .undrawn import NOT_DRAWN
 
 
 class Run(Results):
-    """Results of a run, and the files that a job makes of them; see Results."""
+    """Results of a run, and the files that a job makes of them; see Results.
+
+    Attributes:
+        printed: name of each table that was saved -> what readers see of it in Markdown and LaTeX.
+    """
 
     def __init__(self, root: Path | str, files: Iterable[Path | str], made: Iterable[Path | str], settings: Mapping[str, Any]):
         super().__init__(root, files, settings)
         self.outputs = {relative(path, root): str(path) for path in made}
+        self.printed: dict[str, Exhibit] = {}
 
-    def made(self, name: str) -> str:
-        """Path of a file that the job makes, by its name.
+    @classmethod
+    def of(cls, run: OpenRun) -> Self:
+        """The results that a job may read, and the files that its rule declares as outputs."""
+        return cls(run.audit.root, run.files, run.job.outputs if run.job else (), run.settings)
+
+    def makes(self, path: RunPath) -> bool:
+        """Whether the job is asked for a file."""
+        return path.name in self.outputs
+
+    def made(self, path: RunPath) -> str:
+        """Where a file lies that the job makes.
 
         Raises:
             VidmemError: the catalogue does not have it.
         """
-        if name not in self.outputs:
-            raise VidmemError("a table or clip of this subject", name, "what the job makes", "add it to exhibits/catalogue.py")
-        return self.outputs[name]
+        if not self.makes(path):
+            hint = "add it to exhibits/catalogue.py"
+            raise VidmemError("a table or clip of this subject", path.name, "what the job makes", hint)
+        return self.outputs[path.name]
 
     def label_of(self, name: str) -> str:
         """What tables print for a model or an inversion: its label, with its name if another one has the same label."""
@@ -66,13 +85,13 @@ class Run(Results):
         deciding = {self.settings[kind]["metric"] for kind in self.kinds}
         shown = {*metrics}
         uncalibrated = {name for name in shown - deciding if self.in_force[corpus][name].value is None}
-        in_force = thresholds_of(self.file("thresholds.json"), corpus, shown - uncalibrated)
+        in_force = thresholds_of(self.file(paths.THRESHOLDS), corpus, shown - uncalibrated)
         return in_force | {
             name: math.nan if self.in_force[corpus][name].has_other_scale else PAPER_THRESHOLD for name in uncalibrated
         }
 
     def save_table(self, name: str, table: pd.DataFrame, exhibit: Exhibit | pd.DataFrame | None = None, note: str = "") -> None:
-        """Save a table of the folder tables; see save_exhibit.
+        """Save a table of the folder tables as CSV, and keep what readers see of it.
 
         Args:
             exhibit: what readers see, or the rows that the table's layout prints; None for its own rows.
@@ -86,16 +105,17 @@ class Run(Results):
                 rows = rows.assign(model=rows["model"].map(self.label_of))
             exhibit = printed(name, rows, IntervalRule(**self.settings.get("interval", {})).level, self.descriptor)
             exhibit = replace(exhibit, note=f"{exhibit.note} {note}".strip())
-        save_exhibit(self.made(f"tables/{name}.csv"), table, exhibit)
+        save_csv(self.made(paths.TABLE(name=name)), table)
+        self.printed[name] = exhibit if isinstance(exhibit, Exhibit) else first_rows(table, name)
 
-    def draw(self, name: str, figure: Callable[[], plt.Figure], folder: str = "figures") -> None:
+    def draw(self, name: str, figure: Callable[[], plt.Figure], folder: RunPath = paths.FIGURES) -> None:
         """Draw a figure, unless the job is not asked for it. One that fails leaves a picture that says why.
 
         The workflow finds such a picture by what it says of itself, ends the run with an error, and draws it again next time.
         """
-        if f"{folder}/{name}.png" not in self.outputs:
+        if not self.makes(folder / f"{name}.png"):
             return
-        path = self.made(f"{folder}/{name}.png")
+        path = self.made(folder / f"{name}.png")
         try:
             save_figure(figure(), path)
         except MemoryError, VidmemError:  # the job is tried again with more; a file is lost, and the error says which

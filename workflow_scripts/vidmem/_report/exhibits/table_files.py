@@ -1,14 +1,15 @@
-"""Tables for readers: what a paper prints of each, and its files in CSV, Markdown and LaTeX."""
+"""Tables for readers: what a paper prints of each, and its files in Markdown and LaTeX."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from dataclasses import dataclass
+from collections.abc import Mapping, Sequence
+from dataclasses import asdict, dataclass
 from pathlib import Path
+from typing import Any
 
 import pandas as pd
 
-from ..._base.store import save_csv, save_text
+from ..._base.store import save_text
 from ..._base.text import as_markdown
 from .latex_tables import latex_comment, to_latex
 from .table_cells import NOTHING, columns_of, without_controls
@@ -31,6 +32,18 @@ class Exhibit:
     caption: str
     note: str
     table: pd.DataFrame
+
+    def to_json(self) -> dict[str, Any]:
+        """Its texts, with each cell as it is printed."""
+        return {"caption": self.caption, "note": self.note, "columns": [*map(asdict, columns_of(self.table))]}
+
+    @classmethod
+    def from_json(cls, stored: Mapping[str, Any]) -> Exhibit:
+        """A table that prints as the one of `to_json` does."""
+        columns = stored["columns"]
+        table = pd.DataFrame({number: column["cells"] for number, column in enumerate(columns)}, dtype=object)
+        table.columns = pd.Index([(column["group"], column["heading"]) for column in columns], tupleize_cols=False)
+        return cls(stored["caption"], stored["note"], table)
 
 
 def first_rows(table: pd.DataFrame, name: str) -> Exhibit:
@@ -112,19 +125,11 @@ def cut_exhibit(exhibit: Exhibit, what: str) -> Exhibit:
     return Exhibit(exhibit.caption, f"{exhibit.note} {left}".strip(), kept)
 
 
-def save_exhibit(stem: str, table: pd.DataFrame, exhibit: Exhibit | None = None) -> None:
-    """Save a table as CSV, and what readers see of it as Markdown and LaTeX, in one folder.
-
-    Args:
-        stem: path without suffix, or with .csv.
-        exhibit: what readers see; None for the first rows of the table.
-    """
-    stem = str(stem).removesuffix(".csv")
-    shown = exhibit or first_rows(table, Path(stem).name)
-    save_csv(f"{stem}.csv", table)
-    save_text(f"{stem}.md", to_markdown(shown.table, shown.caption, shown.note))
-    comment = latex_comment([f"{Path(stem).name}.csv"])
-    save_text(f"{stem}.tex", comment + to_latex(shown.table, shown.caption, shown.note, Path(stem).name))
+def save_printed(csv: Path, exhibit: Exhibit) -> None:
+    """Save what readers see of a table as Markdown and LaTeX, beside its CSV file."""
+    save_text(csv.with_suffix(".md"), to_markdown(exhibit.table, exhibit.caption, exhibit.note))
+    latex = to_latex(exhibit.table, exhibit.caption, exhibit.note, csv.stem)
+    save_text(csv.with_suffix(".tex"), latex_comment([csv.name]) + latex)
 
 
 def to_markdown(table: pd.DataFrame, caption: str = "", note: str = "") -> str:

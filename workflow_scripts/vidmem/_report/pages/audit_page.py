@@ -16,6 +16,7 @@ from ..._config.completion import as_stated
 from ..._config.descriptor_words import network_name
 from ..._metrics.registry import KINDS
 from ..._records.verdict import Verdict
+from ..._run import paths
 from ..._upgrade.verdicts import load_verdict
 from ..corpus_counts import counts_of
 from ..exhibits.catalogue import PAGE_FIGURES, PAGE_TABLES
@@ -75,7 +76,7 @@ def _table_parts(run: Run, verdict: Verdict, training: pd.DataFrame, names: Samp
     config = run.settings
     kinds = ["content"] if all(map(is_of_images, verdict["models"].values())) else KINDS
     metrics = {kind: config[kind]["metric"] for kind in kinds}
-    known = {what: name for what, name in PAGE_TABLES.items() if run.files(f"tables/{name}.csv")}
+    known = {what: name for what, name in PAGE_TABLES.items() if run.files(paths.TABLE(name=name))}
     tables = {what: run.table(name, keep_default_na=True) for what, name in known.items()}
     inverted = {name: _inversion_title(name, about, run.descriptor) for name, about in config["inversions"].items()}
     counts = [counts_of(run, corpus) for corpus in run.corpora]
@@ -138,9 +139,9 @@ def write_report(run: Run, page: str, folder: str, threads: int) -> None:
     matches = [match_with_name(match, names) for match in matches]
     rows = page_rows.rows_of_samples({name: run.clips(f"generated-{name}") for name in run.models}, matches, names, private)
     training = run.table("clips", clip_ids=set(shown), na_values={f"{kind}_score": "" for kind in KINDS})
-    verdict = verdict_with_names(load_verdict(run.file("verdict.json")), names)
+    verdict = verdict_with_names(load_verdict(run.file(paths.VERDICT)), names)
     verdict = verdict_to_send(verdict, shown.values())
-    pictures = {what: path for what, name in PAGE_FIGURES.items() for path in run.files(f"figures/{name}.png")}
+    pictures = {what: path for what, name in PAGE_FIGURES.items() for path in run.files(paths.FIGURE(name=name))}
     add_wofs(run, rows, shown)
     clips = page_rows.rows_of_items(training)
     add_files(run, rows, clips, Path(page))

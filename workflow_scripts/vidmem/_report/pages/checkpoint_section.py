@@ -65,7 +65,7 @@ def standalone_curves(folder: Path | str, sample_names: str = AUTO) -> list[str]
         VidmemError: the folder has no verdict, or the audit read the names of its samples in another way.
     """
     verdict = read_verdict(Path(folder, "verdict.json"), "results")
-    run = Results(folder, sorted(Path(folder).rglob("*")), {"sample_names": sample_names})
+    run = Results.stored(Path(folder), {"sample_names": sample_names})
     return [_curve_svg(*parts) for model in verdict["models"] for parts in _training_runs(run, verdict, model)]
 
 

@@ -21,6 +21,7 @@ from ..._base.identity import video_of
 from ..._inputs.datasets.recording import Recording
 from ..._metrics.registry import WOFS, metric_of
 from ..._records.match import DIGITS, Match, score_text
+from ..._run import paths
 from ...errors import ClipError, VidmemError
 from ..exhibits.run import Run
 from .page_rows import Data, PagePair, SampleRow, place_in_words
@@ -119,7 +120,7 @@ def shown_pairs(run: Run, pairs: Sequence[tuple[SampleRow, PagePair]], shown: Co
     @cache
     def searched(model: str, kind: str) -> dict[str, list[Any]]:
         """Sample -> the rows that the search has kept for it, the best first."""
-        table = run.parts_once(f"matches/generated-{model}/*.{kind}.parquet")
+        table = run.parts_once(paths.MATCHES(set=f"generated-{model}", kind=kind))
         table = table[(table["metric"] == run.settings[kind]["metric"]) & table["score"].notna()]
         table = table[table["query"].isin({match.sample for match in matches})]
         by_sample: dict[str, list[Any]] = {}

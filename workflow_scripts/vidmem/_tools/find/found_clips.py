@@ -24,6 +24,7 @@ from ..._report.exhibits.run import Run
 from ..._report.match_rows import training_file
 from ..._report.pages.rendering import HEIGHT, data_address, render_page
 from ..._report.phrases import versions_clause
+from ..._run import paths
 
 ROLES = {"training": "Training data", "held out": "Held-out data", "generated": "Samples"}
 """What a searched set is -> words for it."""
@@ -33,7 +34,7 @@ REASONS = {
     "entropy": "uniform motion only", NO_REFERENCE_WINDOW: "nothing to compare",
 }  # fmt: skip
 """Why a window has no score by motion -> words."""
-INDEX = ("faiss", "lists"), ("certificate.json",)
+INDEX = (paths.INDEX, paths.INDEX_LISTS), (paths.INDEX_CERTIFICATE,)
 """Files of an index, and of its certificate. An exact search has none."""
 LIMITS = (
     "Each window is searched separately, so a long file has more false positives.",
@@ -54,11 +55,12 @@ def searched_sets(run: Run, corpus: str) -> list[dict[str, Any]]:
     sets: list[tuple[str, str, str, list[str] | None]] = [("generated", *named, []) for named in generated]
     sets = [("training", corpus, f"corpus-{corpus}", None), ("held out", corpus, f"corpus-{corpus}", ["heldout"]), *sets]
     indexes = {
-        kind: [[path for end in ends for path in run.files(f"index/{corpus}/{kind}.{end}")] for ends in INDEX] for kind in KINDS
+        kind: [[file for path in group for file in run.files(path(corpus=corpus, kind=kind))] for group in INDEX]
+        for kind in KINDS
     }
     return [
         {"role": role, "where": where, "set": name, "splits": splits, "indexes": indexes,
-         "lists": {kind: run.file(f"data/{name}/shards-{kind}.json") for kind in KINDS}}
+         "lists": {kind: run.file(paths.SHARD_LIST(set=name, kind=kind)) for kind in KINDS}}
         for role, where, name, splits in sets
     ]  # fmt: skip
 

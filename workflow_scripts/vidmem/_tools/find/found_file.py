@@ -33,6 +33,7 @@ from ..._inputs.listing.whole_file import FILE_SET, file_items, item_of_file, re
 from ..._inputs.video.tiff_pages import is_stack
 from ..._metrics.registry import KINDS, metric_of
 from ..._report.exhibits.run import Run
+from ..._run import paths
 from ...errors import ClipError, VidmemError
 from .found_clips import found_rows, rows_to_show, searched_sets
 
@@ -53,7 +54,7 @@ def find_in_corpus(
     settings = replace(settings, frames=max(2, settings.frames), metrics={kind: settings.metrics[kind] for kind in KINDS})
     comparison, tables = replace(comparison, metrics=(comparison.configured,)), []
     lookup = FileSearch(metric_of(settings.metrics["content"]), comparison, run.settings["search"])
-    limits = dict[str, float](zip(KINDS, thresholds_of(run.file("thresholds.json"), name, settings.metrics.values()).values()))
+    limits = dict[str, float](zip(KINDS, thresholds_of(run.file(paths.THRESHOLDS), name, settings.metrics.values()).values()))
     levels = run.settings.get("clip_levels", "auto")
     read: Any = (
         _whole_windows(path, corpus, levels) if settings.whole else read_file(path, corpus, file_items(path, corpus, levels))

@@ -27,19 +27,18 @@ import cv2
 from tqdm import tqdm
 
 from ..._audit.growing_audit import GrowingAudit, Samples
-from ..._audit.pipeline.listed_videos import training_videos
-from ..._audit.pipeline.settings import settings_of
+from ..._audit.stages.score import validate_metrics
 from ..._base.cache import UnnamedCache, chosen_cache, forget_claims, using
 from ..._base.logs import BAR, allow_open_files
 from ..._base.machine.faults import MachineError, naming_machine_faults
 from ..._base.text import on_one_line, some
 from ..._config.audit import Audit
 from ..._config.schema import Config
-from ..._inputs.listing.corpus import list_corpus
 from ..._inputs.listing.samples.first_frames import NoSampleFitsError
 from ..._records.verdict import Verdict
 from ..._report.empty_audit import nothing_compared
 from ..._run.door import RunFolder
+from ..._run.opened import OpenRun
 from ..._weights.choice import network_of
 from ..._weights.fetch import fetch_weights
 from ..._weights.of_run import file_of
@@ -181,21 +180,17 @@ class Follower:
         forget_claims()  # the frames of new samples may displace those of old ones
         if samples != self._reported or not self._audit.samples:
             self._audit.update(samples)
-        self.verdict = self._outputs.renew(config, self._audit.computed, with_figures)
+        self.verdict = self._outputs.renew(self._audit.run, config, with_figures)
         self._reported = samples
         self._news.update(samples, self.verdict)
         gc.collect()  # cycles would keep the tables and the mapped files of this update while nothing else happens
 
     def _read_training_data(self, config: Config) -> GrowingAudit:
-        audit = Audit(config | {"shards": 1, "sample_shards": 1})
+        exact = config["search"] | {"method": "exact"}  # only the workflow builds an index
+        audit = Audit(config | {"shards": 1, "sample_shards": 1, "search": exact})
         audit.root = str(self._outputs.working)
-        (corpus,) = audit.audited
-        settings = settings_of(audit, f"corpus-{corpus}", self._weights, threads=self._threads)
-        footage = audit.footage(corpus)
-        growing = GrowingAudit(
-            audit, training_videos(footage, corpus, list_corpus(footage["sources"]), settings.whole), settings
-        )
-        growing.run.save_validation(growing.corpus)
+        growing = GrowingAudit(OpenRun(audit, self._weights, threads=self._threads))
+        validate_metrics(growing.run, growing.corpus)  # only the page needs these scores
         return growing
 
     def _finish(self) -> None:

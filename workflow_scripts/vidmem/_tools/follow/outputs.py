@@ -2,23 +2,28 @@
 
 from __future__ import annotations
 
+import os
+from collections.abc import Mapping
 from functools import partial
 from pathlib import Path
 
-from ..._base.store import save_table, writing
+from ..._base.store import writing
 from ..._config.audit import Audit, audited_keys
 from ..._config.schema import Config
-from ..._inputs.listing.samples.skipped_stages import not_done_for_files
 from ..._inputs.video.files import state_of
 from ..._records.verdict import Verdict
 from ..._report.exhibits import calibration, corpus, detection, matches, memorization
-from ..._report.exhibits.catalogue import PAGE_FIGURES, TABLES, why_empty
+from ..._report.exhibits.catalogue import PAGE_FIGURES, PRINTED_ENDINGS, TABLES, why_empty
 from ..._report.exhibits.run import Run
+from ..._report.exhibits.table_files import Exhibit, save_printed
 from ..._report.pages.audit_page import write_report
 from ..._report.statement import save_verdict
-from ..._run.followed_files import WORKING_FOLDER, note_followed
+from ..._run import paths
+from ..._run.followed_files import note_followed
+from ..._run.opened import OpenRun
 from ..._run.outdated_verdict import put_aside_former_files, remove_outdated
 from ..._upgrade.verdicts import load_verdict
+from ..._video_paper.detection.stages import judge_detectors
 from .stopping import Stop
 
 
@@ -27,52 +32,59 @@ class Outputs:
 
     def __init__(self, root: Path, threads: int, stop: Stop) -> None:
         self.root = root
-        self.working = root / WORKING_FOLDER
+        self.working = paths.FOLLOW.below(root)
         self._threads = threads
         self._stop = stop
         self._published: dict[Path, tuple[int, ...]] = {}
 
-    def renew(self, config: Config, computed: dict, with_figures: bool) -> Verdict:
+    def renew(self, opened: OpenRun, config: Config, with_figures: bool) -> Verdict:
         """Renew all outputs from the saved findings, and return the verdict.
 
         Args:
-            computed: see Results.
+            opened: the run in the folder `working`.
+            config: the configuration of a plain audit of the same files.
             with_figures: whether the page gets the figures of its details, which cost more than all else together.
         """
         empty = why_empty(Audit(config))
         figures = [name for name in PAGE_FIGURES.values() if with_figures and name not in empty]
-        names = [*(f"tables/{name}.csv" for name in TABLES), *(f"figures/{name}.png" for name in figures)]
-        made = [self.working / name for name in names]
+        made = [*opened.each(paths.TABLE, name=TABLES), *opened.each(paths.FIGURE, name=figures)]
         run = Run(self.working, self._files(), made, audited_keys(config))
-        run.computed = computed
+        run.computed = opened.computed
         run.frames.keep_windows_in(run.compute_once(dict, "windows"))
-        run.compute_once(partial(_save_fixed_tables, run), "tables")
-        save_verdict(run, self.working / "verdict.json", self.working / "statement.md")
+        run.compute_once(partial(_save_fixed_tables, opened, run), "tables")
+        save_verdict(run)
         memorization.make(run)
         if with_figures:
             calibration.make(run)
             matches.make(run)
+        self._print_tables(run.printed)
 
         run.declare(self._files())
-        draft = self.root / ".report.html"  # the page links to the user's files from its own folder
+        draft = self.root / f".{paths.REPORT.name}"  # the page links to the user's files from its own folder
         try:
             write_report(run, str(draft), "", self._threads)
             with self._stop.postponed():
                 self._publish(draft)
         finally:
             draft.unlink(missing_ok=True)
-        return load_verdict(self.root / "verdict.json")
+        return load_verdict(paths.VERDICT.below(self.root))
 
     def _files(self) -> list[Path]:
         return sorted(path for path in self.working.rglob("*.*") if not path.parent.name.startswith("controls-"))
 
+    def _print_tables(self, printed: Mapping[str, Exhibit]) -> None:
+        """Renew the Markdown and LaTeX of the tables that have them from `vidmem tables`, so that they do not go stale."""
+        for name, exhibit in printed.items():
+            if any(map(os.path.exists, paths.PRINTED_TABLE.each(self.root, name=name, ending=PRINTED_ENDINGS))):
+                save_printed(paths.TABLE.below(self.working, name=name), exhibit)
+
     def _publish(self, page: Path) -> None:
         """Replace each output in one step. The verdict comes last, so whoever sees it change finds the rest renewed."""
-        made = [*self.working.glob("tables/*"), *self.working.glob("figures/*")]
-        made += [self.working / name for name in ("thresholds.json", "statement.md", "metrics.json")]
+        outputs = paths.TABLES / "*", paths.FIGURES / "*", paths.THRESHOLDS, paths.STATEMENT, paths.METRICS
+        made = [file for output in outputs for file in output.find(self.working)]
         sources = {self.root / path.relative_to(self.working): path for path in made}
-        sources[self.root / "report.html"] = page
-        sources[self.root / "verdict.json"] = self.working / "verdict.json"
+        sources[paths.REPORT.below(self.root)] = page
+        sources[paths.VERDICT.below(self.root)] = paths.VERDICT.below(self.working)
         put_aside_former_files(self.root, sources)
         for destination, source in sources.items():
             if self._published.get(destination) != state_of(source):
@@ -83,11 +95,12 @@ class Outputs:
         remove_outdated(self.root)
 
 
-def _save_fixed_tables(run: Run) -> None:
+def _save_fixed_tables(opened: OpenRun, run: Run) -> None:
     """Save the tables that the verdict and the page need, and that no sample changes."""
-    not_done = run.root / "detection/tables/not_done.parquet"
-    save_table(not_done, not_done_for_files(run.settings["models"]))
-    run.declare([not_done])
-    corpus.make(Run(run.root, run.files("data/corpus-*"), run.outputs.values(), run.settings))
+    judge_detectors(opened)
+    run.declare(paths.DETECTION_TABLE.find(run.root))
+    of_corpus = Run(run.root, run.files(paths.SET(set="corpus-*")), run.outputs.values(), run.settings)
+    corpus.make(of_corpus)
+    run.printed |= of_corpus.printed
     calibration.make(run)
     detection.make(run)

@@ -10,10 +10,10 @@ import pandas as pd
 
 from ..._audit.decide.results import Results
 from ..._base.reasons import REASON_COLUMNS, Code, has_code, reasons_in
-from ..._base.store import save_text
+from ..._base.store import save_csv, save_text
 from ..._base.text import short_name
 from ..._config.descriptor_words import is_sscd, network_name
-from ..._report.exhibits.table_files import NOTHING, Exhibit, level_words, number, save_exhibit
+from ..._report.exhibits.table_files import NOTHING, Exhibit, level_words, number, save_printed
 from ..._report.left_out import left_out_of_samples, left_out_of_training
 from ..._report.notes import left_out_notes
 from ..._report.phrases import wrapped
@@ -45,7 +45,8 @@ def save_literature(run: Results, table: pd.DataFrame, csv: Path, text: Path) ->
     notes = [*part_warnings(run), *definitions, *dict.fromkeys([*_notes(shown, network), *_named_arrays(run)]), LIMIT]
     intervals = f"Parentheses hold {level_words(run.interval.level)} for independent items ({run.interval.method})."
     exhibit = Exhibit(CAPTION, " ".join([*notes, intervals]), _cells(shown, network, with_intervals=True))
-    save_exhibit(str(csv), table.drop(columns="reason_code"), exhibit)
+    save_csv(csv, table.drop(columns="reason_code"))
+    save_printed(csv, exhibit)
 
     cells = _cells(shown, network, with_intervals=False).set_index("Items").rename_axis(None)
     lines = [line for note in notes for line in wrapped(note, "  * ", "    ")]

@@ -35,6 +35,7 @@ from ..._config.schema import Config
 from ..._inputs.listing.corpus import list_corpus
 from ..._inputs.listing.samples.listing import list_made
 from ..._inputs.listing.samples.reading import with_targets
+from ..._run import paths
 
 EXACT = "exact"
 
@@ -71,32 +72,34 @@ def _search(run: Results, audit: Audit, corpus: str, settings: Settings, root: P
     """Save in a folder what scores.py reads of a run."""
     name, footage = f"corpus-{corpus}", audit.footage(corpus)
     videos = training_videos(footage, corpus, list_corpus(footage["sources"]), settings.whole, settings.threads)
-    stored = listed_corpus(_describe(videos, settings, root / "data" / name))
+    stored = listed_corpus(_describe(videos, settings, root, name))
     real = Corpus(stored.references, stored.footage, sources=run.sources(corpus))
-    shutil.copyfile(run.file(f"data/{name}/sources.parquet"), root / "data" / name / "sources.parquet")
+    shutil.copyfile(run.file(paths.SOURCES(corpus=corpus)), paths.SOURCES.below(root, corpus=corpus))
     lengths = []
     for model in run.models_on(corpus):
         clips = f"generated-{model}"
-        listed = _describe(_samples(run, model, settings), settings, root / "data" / clips)
+        listed = _describe(_samples(run, model, settings), settings, root, clips)
         frame_lists = [run.lists("frames")[one] for one in (clips, name)]
         given = GivenFrames(frame_lists, {corpus: run.settings["corpora"][corpus]})
         queries = Queries(
             {"content": listed_features(listed, "content", None)}, partial(run.frames.recordings, clips), given=given
         )
-        save_table(root / f"matches/{clips}/0.content.parquet", search(queries, real, settings).table("content"))
+        matches = search(queries, real, settings).table("content")
+        save_table(paths.MATCHES.below(root, set=clips, part=0, kind="content"), matches)
         lengths.append(seconds_of(queries.clips))
     if settings.whole:
         excerpts = excerpts_of(real.clip_shards, real.sources, lengths, settings)
-        save_table(root / "data" / name / "excerpts.parquet", excerpts)
-        save_table(root / f"negatives/{corpus}/0.parquet", search_negatives(real, excerpts, settings).table("content"))
+        save_table(paths.EXCERPTS.below(root, corpus=corpus), excerpts)
+        negatives = search_negatives(real, excerpts, settings).table("content")
+        save_table(paths.NEGATIVES.below(root, corpus=corpus, part=0), negatives)
 
 
-def _describe(videos: Iterable[Video], settings: Settings, folder: Path) -> str:
+def _describe(videos: Iterable[Video], settings: Settings, root: Path, clips: str) -> str:
     """Save the descriptors of a set as one shard, and return the path of its list."""
-    paths = {group: str(folder / f"0.{ending}") for group, ending in LISTED_SHARDS["content"].items()}
-    extract_shard(videos, settings, paths)
-    listed = str(folder / "shards-content.json")
-    save_shards(listed, {group: [path] for group, path in paths.items()})
+    files = {group: path.at(root, set=clips, shard=0) for group, path in LISTED_SHARDS["content"].items()}
+    extract_shard(videos, settings, files)
+    listed = paths.SHARD_LIST.at(root, set=clips, kind="content")
+    save_shards(listed, {group: [file] for group, file in files.items()})
     return listed
 
 

@@ -22,6 +22,7 @@ from ..._base.store import stacked
 from ..._config.audit import Audit
 from ..._inputs.datasets.side_rows import is_clip
 from ..._metrics.registry import GSSCD, metric_of
+from ..._run import paths
 
 SAMPLES = "samples"
 HELD_OUT = "held-out"
@@ -35,17 +36,17 @@ def stated_sources(run: Results, corpus: str) -> Sources:
 
 def sample_scores(run: Results, model: str) -> pd.Series:
     """Clip id -> best score, only of the samples that were compared."""
-    return _best(run.parts(f"matches/generated-{model}/*.content.parquet"))
+    return _best(run.parts(paths.MATCHES(set=f"generated-{model}", kind="content")))
 
 
 def real_scores(run: Results, corpus: str) -> dict[str, pd.Series]:
     """The same for the held-out items, and the training items of the baseline, each among the other sources; NaN for none."""
     sources = run.sources(corpus)
-    if not run.files(f"negatives/{corpus}/*.parquet"):
+    if not run.files(paths.NEGATIVES(corpus=corpus)):
         items, matches = _search_stored(run, corpus)
     else:
-        items = run.parts(f"data/corpus-{corpus}/excerpts.parquet")
-        matches = run.parts(f"negatives/{corpus}/*.parquet")
+        items = run.parts(paths.EXCERPTS(corpus=corpus))
+        matches = run.parts(paths.NEGATIVES(corpus=corpus))
         if sources.repeated:  # the audit has left versions out of both tables
             items, rough = _search_stored(run, corpus)
             is_version = rough["query"].map(sources.of) == rough["reference"].map(sources.of)

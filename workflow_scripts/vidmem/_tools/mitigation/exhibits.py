@@ -6,6 +6,7 @@ import pandas as pd
 
 from ..._audit.search.scores import VerdictRule
 from ..._report.exhibits.run import Run
+from ..._run import paths
 from .comparison import COLUMNS, Side, mitigation_row
 
 
@@ -14,7 +15,7 @@ def make(run: Run) -> None:
     rules, rows = {kind: VerdictRule.of(run.settings[kind]) for kind in run.kinds}, []
     for name, plan in run.settings["mitigations"].items():
         before, after = (side_of(run, clips) for clips in (f"generated-{plan['model']}", f"mitigated-{name}"))
-        adjusted = run.parts(f"data/mitigated-{name}/*.adjusted.parquet")
+        adjusted = run.parts(paths.ADJUSTMENTS(set=f"mitigated-{name}"))
         rows.append(mitigation_row(name, plan, adjusted, before, after, rules, run.interval))
     by_kind = [
         {column.removeprefix(f"{kind}_"): value for column, value in row.items()} | {"kind": kind}

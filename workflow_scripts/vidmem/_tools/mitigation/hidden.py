@@ -18,6 +18,7 @@ from ..._models.generation.adapter import adapter_of
 from ..._models.generation.shard import requests_of
 from ..._models.saved_files import with_commits
 from ..._report.exhibits.run import Run
+from ..._run import paths
 from .adjustment import AdjustmentPlan
 from .comparison import harmless_magnitude
 from .returns import INVERSION, NOISE, ORDINARY, PROMPT, Challenge, Replay, removed
@@ -36,9 +37,9 @@ def challenge(run: Run, config: Mapping[str, Any], name: str, describe: Callable
     """
     plan, seed = config["mitigations"][name], config["seed"]
     model, spec = plan["model"], config["models"][plan["model"]]
-    loaded = with_commits(generation_keys(spec), run.file(f"models/{model}.json"))
+    loaded = with_commits(generation_keys(spec), run.file(paths.MODEL_RECORD(model=model)))
     adapter = adapter_of(loaded, spec, seed, torch_device(device))
-    target = harmless_magnitude(run.file(f"detection/{model}.json"), plan["objective"], plan["target"])
+    target = harmless_magnitude(run.file(paths.DETECTORS(model=model)), plan["objective"], plan["target"])
     tried = Challenge(
         adapter,
         AdjustmentPlan(plan["objective"], target, plan["steps"], plan["rate"]),
@@ -46,7 +47,7 @@ def challenge(run: Run, config: Mapping[str, Any], name: str, describe: Callable
         run.thresholds(spec["corpus"])[GSSCD],
     )
     gone = removed(run.scores(f"generated-{model}"), run.scores(f"mitigated-{name}"))
-    prompts = load_table(run.file(f"prompts/{model}.parquet")).set_index("prompt_id")["prompt"]
+    prompts = load_table(run.file(paths.PROMPTS(model=model))).set_index("prompt_id")["prompt"]
     corpus = f"corpus-{spec['corpus']}"
     own = run.scores(f"generated-{model}").query(f"metric == '{GSSCD}{OWN}' and verdict").drop_duplicates("prompt_id")
     matched = gone["prompt_id"].map(own.set_index("prompt_id")["reference_frame"])
@@ -55,7 +56,7 @@ def challenge(run: Run, config: Mapping[str, Any], name: str, describe: Callable
     run.frames.read_around(corpus, places, *how)
     frames = [run.frames.around(corpus, *place, *how)[0] for place in places]
     replays = [Replay(prompt, prompts[prompt], clip) for prompt, clip in zip(gone["prompt_id"], frames, strict=True)]
-    harmless = load_table(run.file(f"prompts/{model}.negatives.parquet"))
+    harmless = load_table(run.file(paths.NEGATIVE_PROMPTS(model=model)))
     found = [tried.attempts(replays, seed), tried.ordinary(requests_of(harmless[harmless["status"] == "ok"].head(COMPARED), 1))]
     return pd.concat(found, ignore_index=True)
 

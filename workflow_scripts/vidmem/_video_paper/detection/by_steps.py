@@ -24,6 +24,7 @@ from ..._base.seeding import seed_of
 from ..._base.step_times import load_times
 from ..._base.store import load_table, stacked
 from ..._models.generation.detector_records import DETECTORS
+from ..._run import paths
 from .detectors import KINDS
 from .evaluation import NO_GUIDANCE, auc_columns, f1_at, sample_values, why_not_defined
 
@@ -63,7 +64,7 @@ def detection_by_steps(run: Results, model: str, truth: pd.DataFrame) -> pd.Data
     """
     settings = run.settings["models"][model]
     all_steps = 0 if settings["kind"] == "files" else settings["steps"]
-    files = run.files(f"data/generated-{model}/*.guidance.parquet")
+    files = run.files(paths.GUIDANCE(set=f"generated-{model}"))
     guidance = _load_magnitudes(files)
     times = load_times(files)
     all_passes = int(guidance["step"].max()) + 1 if len(guidance) else 0

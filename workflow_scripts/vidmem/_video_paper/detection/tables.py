@@ -11,6 +11,7 @@ from ..._audit.search.scores import prompt_verdicts
 from ..._base.statistics import negatives_needed
 from ..._inputs.listing.samples.skipped_stages import NOT_DONE, NOT_DONE_COLUMNS
 from ..._metrics.registry import KINDS
+from ..._run import paths
 from .evaluation import RATE, Calls, as_table, metric_case, model_rows, not_defined_row, planted_cases, why_not_defined
 from .probed_model import ModelGuidance, load_model
 
@@ -24,7 +25,7 @@ JUDGED = (*KINDS, "not_done")
 
 def probed_models(run: Results) -> dict[str, ModelGuidance]:
     """Tables of each model whose guidance was probed."""
-    return {name: load_probed(run, name) for name in run.models if run.files(f"prompts/{name}.negatives.parquet")}
+    return {name: load_probed(run, name) for name in run.models if run.files(paths.NEGATIVE_PROMPTS(model=name))}
 
 
 def judged_tables(run: Results, probed: Mapping[str, ModelGuidance]) -> dict[str, pd.DataFrame]:
@@ -37,12 +38,16 @@ def judged_tables(run: Results, probed: Mapping[str, ModelGuidance]) -> dict[str
 
 def load_probed(run: Results, name: str) -> ModelGuidance:
     """Prompts, probes, guidance, clips and scores of a model."""
-    parts = {"probes": "probe", "guidance": "guidance", "clips": "clips"}
-    return load_model({
-        "prompts": run.files(f"prompts/{name}.parquet"), "negatives": run.files(f"prompts/{name}.negatives.parquet"),
-        "scores": run.files(f"scores/generated-{name}.parquet"),
-        **{kind: run.files(f"data/generated-{name}/*.{end}.parquet") for kind, end in parts.items()},
-    })  # fmt: skip
+    samples = f"generated-{name}"
+    tables = {
+        "prompts": paths.PROMPTS(model=name),
+        "negatives": paths.NEGATIVE_PROMPTS(model=name),
+        "scores": paths.SCORES(set=samples),
+        "probes": paths.PROBES(set=samples),
+        "guidance": paths.GUIDANCE(set=samples),
+        "clips": paths.CLIP_TABLE(set=samples),
+    }
+    return load_model({kind: run.files(path) for kind, path in tables.items()})
 
 
 def verdicts_of(run: Results, model: ModelGuidance) -> dict[str, pd.DataFrame]:

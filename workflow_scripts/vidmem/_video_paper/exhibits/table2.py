@@ -21,6 +21,7 @@ from ..._report.exhibits.run import Run
 from ..._report.exhibits.table_files import level_words
 from ..._report.match_rows import training_file
 from ..._report.searched_part import part_warnings
+from ..._run import paths
 from .protocol import (
     DEFINITION,
     FILTER_NOTE,
@@ -51,7 +52,7 @@ Row = Mapping[str, Any]
 
 def scored_pairs(run: Run, model: str) -> pd.DataFrame:
     """The stored pairs of a model with the columns of PairMotion, and with what computed each kind of score."""
-    pairs = run.parts(f"pairs/generated-{model}.parquet")
+    pairs = run.parts(paths.PAIRS(set=f"generated-{model}"))
     given = {name: count for name, count in zip(pairs["clip_id"], pairs["given_flows"]) if count}
     samples = after_inputs(run.features(f"generated-{model}", "motion"), given)
     training = run.features(f"corpus-{run.models[model]['corpus']}", "motion", pairs["match"])

@@ -24,6 +24,7 @@ from ..._report.exhibits.paper_files import (
 from ..._report.exhibits.run import Run
 from ..._report.exhibits.table_files import level_words
 from ..._report.exhibits.table_words import CHANCE_AUC, below_chance_note
+from ..._run import paths
 from ..detection.by_steps import detection_by_steps
 from .protocol import (
     DEFINITION,
@@ -46,7 +47,7 @@ def detection_rows(run: Run, pairs: pd.DataFrame) -> pd.DataFrame:
     """Table 3 with a row for each guided model, kind and number of steps. A sample's truth is the score of its pair."""
     tables = []
     for model, keys in run.settings["models"].items():
-        if not run.files(f"data/generated-{model}/*.guidance.parquet"):
+        if not run.files(paths.GUIDANCE(set=f"generated-{model}")):
             continue
         own = pairs[(pairs["model"] == model) & (pairs["pair"] == MATCHED)]
         scored = {kind: own.dropna(subset=column) for kind, column in SCORES.items()}

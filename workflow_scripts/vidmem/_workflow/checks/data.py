@@ -10,6 +10,7 @@ from ..._config.audit import MODEL_RULES, Audit
 from ..._config.schema import Config
 from ..._inputs.video.resizing import loss_of_resizing
 from ..._models.saved_files import hub_cache, lost_files
+from ..._run import paths
 from ...errors import VidmemError, fetch_command
 from ..run.context import Run
 from ..run.rule_groups import READING, SAMPLE_READING
@@ -54,7 +55,7 @@ def _records_of(audit: Audit, job: Job) -> list[str]:
     """Paths of the records of the fetch stage whose files a job reads. Most jobs only cite them."""
     if job.rule_name in _SHOWING:
         return [record for name in audit.read if name in audit.streamed for record in audit.fetched_sources(name)]
-    folders = (f"{audit.root}/models/", f"{audit.root}/corpora/")
+    folders = tuple(f"{audit.path(folder)}/" for folder in (paths.MODEL_RECORDS, paths.CORPUS_RECORDS))
     return [str(path) for path in job.input if path.startswith(folders)] if job.rule_name in (*MODEL_RULES, *READING) else []
 
 

@@ -11,6 +11,7 @@ from ..._config.first_look import TOLD_LOADING
 from ..._config.model_locations import check_pinned, check_there
 from ..._config.schema import Config
 from ..._models.saved_files import find_model, hub_cache, with_commits
+from ..._run import paths
 from ...errors import VidmemError
 from ..run.configuration import tell
 from ..run.context import Run
@@ -76,7 +77,7 @@ def unfit_models(run: Run) -> Errors:
     from ..._invmm.planning.needs import inversion_needs
     from ..preflight.model_needs import model_needs, setting_needs
 
-    models = {name: with_commits(audit.model(name), f"{audit.root}/models/{name}.json") for name in sorted(names)}
+    models = {name: with_commits(audit.model(name), audit.path(paths.MODEL_RECORD, model=name)) for name in sorted(names)}
     folders = {name: find_model(model["path"], model["revision"], hub_cache()) for name, model in models.items()}
     made = (*audit.converted, *audit.trained)
     saved = {name: model for name, model in models.items() if folders[name] and name not in made}
@@ -91,7 +92,7 @@ def unfit_weights(run: Run) -> Errors:
     """An error for weights that would not be what the configuration says: the user's file, or an earlier copy of another."""
     due = run.plan.due()
     made = {path for job in due if job.rule_name == "fetch_weights" for path in job.output}
-    used = made | {path for job in due for path in job.input if path.startswith("results/weights/")}
+    used = made | {path for job in due for path in job.input if Path(path).parent == paths.WEIGHTS}
     if not used:
         return {}
     from ..preflight.weight_needs import weight_needs
@@ -99,5 +100,5 @@ def unfit_weights(run: Run) -> Errors:
     def file_of(name_or_path: str) -> str:
         return run.weights_of(name_or_path) if name_or_path in run.audit.all_weights else Path(name_or_path).as_posix()
 
-    needs = [need for need in weight_needs(run.config, Path("results"), run.command()) if need.name not in made]
+    needs = [need for need in weight_needs(run.config, paths.RESULTS, run.command()) if need.name not in made]
     return errors_of((need for need in needs if file_of(need.name) in used), "weights as configured")

@@ -29,6 +29,7 @@ from ..._config.audit import MODEL_RULES
 from ..._config.first_pass import stored_estimator, stored_preset
 from ..._config.schema import Config
 from ..._invmm.planning.cost import InversionCost, configured_costs
+from ..._run import paths
 from ..sizing.costs import CostModel, Term
 from ..sizing.table import costs_of
 from .downloads import download_rows
@@ -159,7 +160,7 @@ class _Prices:
         self.model = model
         self.config = model.audit.config
         self.has_gpu = self.config["device"] == "cuda"
-        self.benchmarks = results / self.config["run"] / "benchmarks"
+        self.benchmarks = paths.BENCHMARKS.below(results / self.config["run"])
         self.rates = rates_by_class(results, self.config, self.config["device"])
         self.inversions = configured_costs(self.config, self.config["device"])
         self.assumptions: dict[str, None] = {}

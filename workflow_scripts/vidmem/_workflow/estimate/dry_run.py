@@ -16,6 +16,7 @@ from ..._config.completion import as_stated
 from ..._config.first_look import BRIEF, COPY_FOR_FOLDERS
 from ..._config.schema import Config
 from ..._config.sharding import MINIATURE, SHARDING, sharding_of, without_sharding
+from ..._run import paths
 from ...errors import VidmemError
 from ..sizing.costs import CostModel
 from ..sizing.table import cost_table, costs_of
@@ -31,7 +32,7 @@ def plan_jobs(python: str, snakefile: str, config: Config, of_folders: bool = Fa
     that plan stands for all that share its subject. Only a run that has begun is planned in full, to see what is left.
     """
     model = CostModel(Audit(config))
-    has_begun = any(Path(model.audit.root).glob("data/*"))
+    has_begun = bool(paths.SET.find(model.audit.root))
     options = ["--forceall", "--rerun-triggers", "mtime", "--quiet", "host"]
     printed = _dry_run(python, snakefile, config, options, of_folders, json.dumps(_fewest_shards(config)))
     planned = _JOB.findall(printed + "\n")

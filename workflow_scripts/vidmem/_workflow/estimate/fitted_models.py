@@ -15,6 +15,7 @@ from ..._models.fitting.choice import Loading, configured_loading, loading_line
 from ..._models.fitting.generation import PLACED_BY_OTHERS, Generation, is_placed_by_others
 from ..._models.fitting.machines import UNSEEN_GPU, Machine, machine_of
 from ..._models.saved_files import find_model, hub_cache, parameter_counts, with_commits
+from ..._run import paths
 from ...errors import VidmemError
 
 NAMES = "{names}"
@@ -24,7 +25,7 @@ NAMES = "{names}"
 def fit_model(config: Config, name: str, machine: Machine) -> tuple[str, str]:
     """The offload of a model or an inversion on a device, and the line that says how it is loaded, with NAMES in it."""
     audit = Audit(config)
-    model = with_commits(audit.model(name), f"{audit.root}/models/{name}.json")
+    model = with_commits(audit.model(name), audit.path(paths.MODEL_RECORD, model=name))
     stated = configured_loading(config, name)
     loading = Loading(**stated)
     if model.get("function"):

@@ -23,6 +23,7 @@ from ..._base.code_location import workflow_folder
 from ..._base.machine.system import relative
 from ..._base.spans import Span
 from ..._config.schema import Config, read_yaml
+from ..._run import paths
 from ...errors import VidmemError
 from ..feature_origin import computed_by
 from ..sizing.table import FILE, cost_table, costs_of
@@ -126,8 +127,8 @@ def finished_jobs(run: Path, config: Config) -> Iterator[Job]:
         run: folder results/<run>.
         config: configuration of that run. Its models tell how many evaluations a clip took.
     """
-    for path in sorted(run.glob("benchmarks/**/*.tsv")):
-        rule, seconds = path.relative_to(run / "benchmarks").parts[0].removesuffix(".tsv"), job_seconds_of(path)
+    for path in paths.BENCHMARK.find(run, job="**/*"):
+        rule, seconds = path.relative_to(paths.BENCHMARKS.below(run)).parts[0].removesuffix(".tsv"), job_seconds_of(path)
         # Many frames of the controls repeat and are looked up, so their rate would be too good for a corpus.
         if seconds is None or path.match("describe_frames/controls-*"):
             continue
@@ -152,19 +153,19 @@ def _units(run: Path, rule: str, name: str, config: Config) -> tuple[str, str, s
                "compute_flow": ("", "flows", "pair")}  # fmt: skip
     if rule in counted:
         prefix, table, unit = counted[rule]
-        path = run / f"data/{prefix}{owner}/{shard}.{table}.parquet"
+        path = paths.SHARD_FILE.below(run, set=f"{prefix}{owner}", shard=shard, ending=f"{table}.parquet")
         return (rule, computed_by(path).partition(" ")[0], unit, _rows(path)) if path.is_file() else None
     model = config["models"].get(owner)
     if rule in ("generate_clips", "probe_guidance") and model and model["kind"] == "diffusers":
         ending, count = ("clips", _generated) if rule == "generate_clips" else ("probe", _probed)
-        path = run / f"data/generated-{owner}/{shard}.{ending}.parquet"
+        path = paths.SHARD_FILE.below(run, set=f"generated-{owner}", shard=shard, ending=f"{ending}.parquet")
         return (model["path"], shape_of(model), "evaluation", count(path, model, config)) if path.is_file() else None
     if rule == "mitigate_clips" and owner in config["mitigations"]:
         model = config["models"][config["mitigations"][owner]["model"]]
-        path = run / f"data/mitigated-{owner}/{shard}.adjusted.parquet"
+        path = paths.ADJUSTMENTS.below(run, set=f"mitigated-{owner}", shard=shard)
         return (model["path"], shape_of(model), "evaluation", _mitigated(path, model)) if path.is_file() else None
     if rule == "invert_images" and owner in config["inversions"]:
-        inversion, path = config["inversions"][owner], run / f"inversion/{owner}/{shard}.parquet"
+        inversion, path = config["inversions"][owner], paths.INVERSION_SCORES.below(run, inversion=owner, shard=shard)
         if path.is_file():
             return inversion["path"], shape_of(inversion), "evaluation", _inverted(path, inversion)
     return None
@@ -241,7 +242,7 @@ def own_rates(results: Path, run: str, config: Config, starts: Mapping[str, floa
         config: configuration of this run.
         starts: as in rates_of_jobs.
     """
-    others = [folder for folder in results.glob("*") if folder.name != run and (folder / "benchmarks").is_dir()]
+    others = [folder for folder in results.glob("*") if folder.name != run and paths.BENCHMARKS.below(folder).is_dir()]
     others.sort(key=lambda folder: (-folder.stat().st_mtime, folder.name))
     rates = rates_of_jobs(finished_jobs(results / run, config), f"{OWN_RUN} {run}", starts)
     for folder in others:
@@ -331,7 +332,7 @@ def _probe_s() -> float:
 
 def device_of_run(run: Path) -> str:
     """Device on which a run generated its clips; 'cpu' if its clips do not say it."""
-    for path in sorted(run.glob("data/generated-*/*.clips.parquet")):
+    for path in paths.CLIP_TABLE.find(run, set="generated-*"):
         for text in pd.read_parquet(path, columns=["provenance"])["provenance"]:
             if kind := json.loads(text or "{}").get("device"):
                 return str(kind)

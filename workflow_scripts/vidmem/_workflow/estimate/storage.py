@@ -9,6 +9,7 @@ from ..._config.dimension import assumed_dimension
 from ..._config.schema import Config
 from ..._metrics.registry import metric_of
 from ..._models.generation.detector_records import of_every_step
+from ..._run import paths
 from ..sizing.quantities import ID_BYTES, SetSize, indexed_vector_bytes
 from .sizes import SizedAudit
 from .workload import Workload, frames_made, passes, region_counts
@@ -32,7 +33,7 @@ def audit_storage(sized: SizedAudit) -> dict[str, Span]:
     tables = clips * ROW_BYTES["clips"] + keyframes * ROW_BYTES["frames"] + pairs * ROW_BYTES["pairs"] + ROW_BYTES["fixed"]
 
     def indexed(kind: str) -> list[SetSize]:
-        names = [name for name in audit.whole if f"{audit.root}/index/{name}/{kind}.faiss" in audit.indexes]
+        names = [name for name in audit.whole if audit.path(paths.INDEX, corpus=name, kind=kind) in audit.indexes]
         return [sized.model.amounts(f"corpus-{name}") for name in names]
 
     factory, dimension = config["search"]["index"], assumed_dimension(config)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from ..._run import paths
 from ..progress.gathered_logs import gather
 from ..run.configuration import tell
 from ..run.context import Run
@@ -14,7 +15,7 @@ def gather_logs(run: Run) -> None:
     """After an audit that loads no model, move the logs of its jobs into one file. Most of them have one line or none."""
     ran = [job for job in run.plan.jobs() if run.plan.has_run(job)]
     if not run.audit.loaded and any(job.rule_name == "write_report" for job in ran):
-        gather(Path(run.audit.root, "logs"), [Path(log) for job in ran for log in job.log])
+        gather(paths.LOGS.below(run.audit.root), [Path(log) for job in ran for log in job.log])
 
 
 def warn_of_cache(plan: Plan) -> None:

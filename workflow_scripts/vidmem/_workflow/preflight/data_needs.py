@@ -19,6 +19,7 @@ from ..._inputs.listing.corpus import LISTED_FILES, listed_items
 from ..._inputs.listing.hub_datasets import located
 from ..._inputs.listing.samples.listing import list_made, stray_files
 from ..._models.prompts.negatives import prompts_of_grammar
+from ..._run import paths
 from ...errors import VidmemError, fetch_command
 from ..estimate.workload import count_usable
 
@@ -112,7 +113,9 @@ def _source(config: Config, corpus: str, source: Config, command: str) -> Need:
     try:
         found = located(source)
     except VidmemError as error:
-        fetch = fetch_command(command, f"results/{config['run']}/corpora/{corpus}.{source['name']}.json")
+        fetch = fetch_command(
+            command, paths.CORPUS_RECORD.at(paths.run_folder(config["run"]), corpus=corpus, source=source["name"])
+        )
         return Need("Training data", name, "fetch", f"the hub: {error.where}", fetch)
     most = _items_in(found, LISTED_FILES)
     try:

@@ -23,6 +23,7 @@ from ..._base.spans import Span, total
 from ..._config.model_locations import model_places, named_models
 from ..._config.schema import Config
 from ..._models.saved_files import find_model, sentencepiece_files
+from ..._run import paths
 from ...errors import VidmemError
 from ..estimate.downloads import presets_of
 from ..estimate.sizes import size_audit
@@ -46,7 +47,7 @@ def disk_need(config: Config, results: Path) -> Need:
         told = f"{size_of(Span.of(free))} free; results are not estimated: {in_words(error, False)}"
         return Need("Disk", str(results), "unknown", told)
     needed = total(audit_storage(sized))
-    stored = sum(file.stat().st_size for file in (results / config["run"]).glob("data/*/*.npy"))
+    stored = sum(file.stat().st_size for file in paths.SHARD_FILE.find(results / config["run"], ending="npy"))
     told = f"about {size_of(Span.of(needed.high))} needed for results, "
     told += f"{size_of(Span.of(free))} free; models and corpora come on top"
     if needed.low > free + stored:

@@ -53,6 +53,7 @@ from ..._models.saved_files import (
 )
 from ..._models.signatures import call_of, check_arguments, is_unconditional, own_scale, starts_from_image
 from ..._models.trainer_outputs import NEEDS_BASE, is_part, loose_notice
+from ..._run import paths
 from ...errors import VidmemError, fetch_command
 from ..estimate.fitted_models import fit_model
 from ..sizing.published_sizes import PUBLISHED, Known
@@ -171,7 +172,7 @@ def _absent(config: Config, place: tuple, names: Sequence[str], lacking: Sequenc
 def _records(config: Config, key: str, names: Sequence[str]) -> list[str]:
     """Files that the workflow makes for the models of a place: records of fetches, or conversions if the place is a base."""
     if key != "checkpoint.base_revision":
-        return [f"results/{config['run']}/models/{name}.json" for name in names]
+        return paths.MODEL_RECORD.each(paths.run_folder(config["run"]), model=names)
     return [f"{named_models(config)[name]['path']}/model_index.json" for name in names]
 
 

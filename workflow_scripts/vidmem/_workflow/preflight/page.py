@@ -10,6 +10,7 @@ from ..._config.model_locations import named_models
 from ..._config.schema import Config
 from ..._invmm.planning.needs import inversion_needs
 from ..._models.saved_files import with_commits
+from ..._run import paths
 from ...errors import FORCED
 from .amount_needs import amount_needs
 from .data_needs import corpus_needs, list_needs, made_needs
@@ -32,7 +33,7 @@ def audit_needs(
     """
     models, corpora = {}, corpus_needs(config, command)
     for name, model in named_models(config).items():
-        models[name] = with_commits(model, results / config["run"] / "models" / f"{name}.json")
+        models[name] = with_commits(model, paths.MODEL_RECORD.below(results / config["run"], model=name))
     told = {need.found for need in corpora}
     return [
         *weight_needs(config, results, command),

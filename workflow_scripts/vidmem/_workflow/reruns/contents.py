@@ -19,6 +19,7 @@ from ..._base.json_objects import read_object
 from ..._config.audit import Audit
 from ..._config.descriptors import weights_name
 from ..._config.sharding import MINIATURE
+from ..._run import paths
 from ..._run.followed_files import followed_files
 from ..._weights.choice import network_of
 from ..._weights.pinned import weights_hash
@@ -96,7 +97,7 @@ class InputContents:
             from ..._base.store import save_json
 
             # A run has one file for the weights of each name, so the note on another origin's file goes.
-            replaced = {path.partition("-")[0] for path in self._new if path.startswith("results/weights/")}
+            replaced = {path.partition("-")[0] for path in self._new if Path(path).parent == paths.WEIGHTS}
             kept = {path: noted for path, noted in self._known().items() if path.partition("-")[0] not in replaced}
             save_json(self._run.contents_file, kept | self._new)
 
@@ -146,8 +147,8 @@ def _same_hash(one: str, other: str) -> bool:
 def _stated_hashes(audit: Audit, name: str) -> dict[str, str]:
     """Table of features of this run -> beginning of the hash that it states, for the tables of one kind of weights."""
     found = {}
-    kinds = ("flows",) if name in audit.flow_weights else ("descriptors", "regions")
-    for table in (table for kind in kinds for table in Path(audit.root, "data").glob(f"*/*.{kind}.parquet")):
+    tables = [paths.FLOW_ROWS] if name in audit.flow_weights else [paths.DESCRIPTOR_ROWS, paths.REGION_ROWS]
+    for table in (table for path in tables for table in path.find(audit.root)):
         from ..feature_origin import computed_by
 
         with contextlib.suppress(ValueError):  # an empty table states nothing, and check_kept_results names a damaged one

@@ -8,6 +8,7 @@ from pathlib import Path
 
 from ..._inputs.setup.descriptor import keep_descriptor
 from ..._inputs.setup.run_defaults import keep_defaults
+from ..._run import paths
 from ..._run.record import keep_loading
 from ..run.configuration import tell
 from ..run.context import Run
@@ -60,10 +61,10 @@ def record_plan(run: Run) -> None:
     root = run.audit.root
     due = run.plan.due()
     if not run.invocation.is_local:
-        save_json(Path(root, "logs", PLAN), {str(job.log[0]): digest_parameters(job.params) for job in due if job.log})
+        save_json(paths.LOGS.below(root) / PLAN, {str(job.log[0]): digest_parameters(job.params) for job in due if job.log})
     run.notes.save()
     if made := [path for job in due for path in job.output if path.startswith(f"{root}/")]:
-        makes_data = any(path.startswith(f"{root}/data/") for path in made)
+        makes_data = any(Path(path).is_relative_to(paths.DATA.below(root)) for path in made)
         keep_defaults(run.config, run.notes.defaults)
         keep_descriptor(run.config, run.notes.descriptor)
         keep_sharding(run.config, run.notes.gpus if makes_data else 0)

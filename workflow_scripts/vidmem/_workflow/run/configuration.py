@@ -31,7 +31,9 @@ from ..._inputs.setup.run_defaults import add_defaults, model_notices
 from ..._inputs.setup.user_edits import edits_of
 from ..._models.families.records import family_pipelines, official_call
 from ..._models.trainer_outputs import loose_notices, place_trainings
-from ..._run.door import LOCKED, NAME_OPTION, RESULTS, RunFolder, left_out_runs
+from ..._run import paths
+from ..._run.door import LOCKED, NAME_OPTION, RunFolder, left_out_runs, upgrade_run
+from ..._run.paths import RESULTS
 from ..._upgrade.caches import remove_old_frames
 from ...errors import VidmemError
 from ..sizing.gpus import NO_GPUS, spread
@@ -124,6 +126,9 @@ def settle_config(config: Config, invocation: Invocation, home: Path) -> tuple[R
     trainings = place_trainings(config, {} if is_main else read_object(notes.file("checkpoints")))
     notes.checkpoints = trainings.patterns
     check_schema(config, schema)
+    if is_main:  # before the defaults that the run has stored are read
+        with refusing(UNWRITABLE):
+            upgrade_run(RESULTS / config["run"], _other_name())
     share_guesses(RESULTS / config["run"])
     notes.descriptor = restate_descriptor(config, is_job=not is_main)
     notes.defaults = add_defaults(config, schema, is_job=not is_main)
@@ -135,7 +140,7 @@ def settle_config(config: Config, invocation: Invocation, home: Path) -> tuple[R
     completed = complete_config(config, schema, families, official_call)
     with refusing(UNWRITABLE):
         folder = _open_run(completed, is_main)
-    os.environ[KEPT_LISTS] = os.path.abspath(folder.root / "lists")
+    os.environ[KEPT_LISTS] = os.path.abspath(paths.KEPT_LISTS.below(folder.root))
     if is_main:
         notes.tell_once([*loose_notices(completed), *left_out_runs(sides.paths_of(completed))])
         notes.tell_once(model_notices(completed, notes.defaults or {}))
@@ -167,8 +172,12 @@ def settle_config(config: Config, invocation: Invocation, home: Path) -> tuple[R
 
 def _open_run(config: Config, is_main: bool) -> RunFolder:
     """The folder of a run. Raises VidmemError if it is not the run's own."""
-    other_name = NAME_OPTION if LOCKED in os.environ else "add --config run=NAME"
-    return RunFolder(RESULTS / config["run"], sides.paths_of(config), other_name, is_checked=not is_main)
+    return RunFolder(RESULTS / config["run"], sides.paths_of(config), _other_name(), is_checked=not is_main)
+
+
+def _other_name() -> str:
+    """How the user chooses another folder, for hints."""
+    return NAME_OPTION if LOCKED in os.environ else "add --config run=NAME"
 
 
 def _registered() -> tuple[dict[str, Any], dict[str, Any]]:

@@ -15,6 +15,7 @@ from ..._base.machine.system import as_typed, relative
 from ..._config.audit import Audit
 from ..._config.first_look import BRIEF
 from ..._config.schema import Config
+from ..._run import paths
 from ..._run.door import RunFolder
 from ..._weights.of_run import file_of
 from ..found_gpus import TOLD_GPUS, gpu_line
@@ -65,7 +66,7 @@ class Run:
     @property
     def contents_file(self) -> Path:
         """The digest of each input that counts by its content. It lies among the results, so that a copy of them has it."""
-        return Path(self.audit.root, "inputs.json")
+        return paths.INPUT_NOTES.below(self.audit.root)
 
     def digest_of(self, script: str, *modules: str) -> str:
         """Digest of a script, of all library modules that it imports, and of the named ones.

@@ -10,6 +10,7 @@ from ..._config.audit import Audit
 from ..._records.outputs.tools import GATE_FILES
 from ..._report.empty_audit import nothing_compared
 from ..._report.exhibits.undrawn import is_drawn
+from ..._run import paths
 from ..._upgrade.verdicts import load_verdict
 from ..snakemake_internals.directives import refusal
 from .context import Run
@@ -64,12 +65,14 @@ def check_outcome(run: Run) -> None:
     if (not targets or "all" in targets) and (why := why_verdict_is_empty(run.audit)):
         raise refusal("The audit has nothing to compare.", why)
     if failed := failed_figures(run):
-        hint = f"Each picture says why; {run.audit.root}/logs/show_*.log have more."
+        hint = f"Each picture says why; {run.audit.path(paths.LOG, job='show_*')} have more."
         raise refusal("Some figures could not be drawn.", *failed, hint)
 
 
 def exit_with_answer(run: Run) -> None:
     """End the process with the status of a question such as `gate`, unless that is 0. No job failed, so no error is printed."""
-    asked = [Path(run.audit.root, "logs", f"{name}.status") for name in PAGES if name in run.invocation.targets]
+    asked = [
+        paths.LOG.below(run.audit.root, job=name).with_suffix(".status") for name in PAGES if name in run.invocation.targets
+    ]
     if status := max((int(file.read_text(encoding="utf-8")) for file in asked if file.exists()), default=0):
         sys.exit(status)

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 from ..._config.audit import Audit, is_prompted
 from ..._config.first_look import is_of_folders
 from ..._config.schema import Config
-from ..._report.exhibits.catalogue import FIGURES, PAPER, TABLES, experiments_of, why_empty
+from ..._report.exhibits.catalogue import FIGURES, PAPER, PRINTED_ENDINGS, PRINTED_TABLES, TABLES, experiments_of, why_empty
+from ..._run import paths
 from .context import Run
 from .user_files import existing
 
@@ -13,7 +16,20 @@ from .user_files import existing
 def table_files(audit: Audit, subject: str | None = None) -> list[str]:
     """Paths of the tables of an audit, or of those on one subject."""
     subjects = _subjects(audit, subject)
-    return [f"{audit.root}/tables/{name}.csv" for name, entry in TABLES.items() if entry.subject in subjects]
+    return audit.each(paths.TABLE, name=[name for name, entry in TABLES.items() if entry.subject in subjects])
+
+
+def printed_tables(audit: Audit) -> list[str]:
+    """Paths of the tables in Markdown and LaTeX, which the target `tables` makes."""
+    subjects = _subjects(audit, None)
+    names = [name for name in PRINTED_TABLES if TABLES[name].subject in subjects]
+    return audit.each(paths.PRINTED_TABLE, name=names, ending=PRINTED_ENDINGS)
+
+
+def kept_printed_tables(audit: Audit, subject: str | None = None) -> list[str]:
+    """Those that are there, on one subject or on all. Other targets keep them up to date with their CSV files."""
+    subjects = _subjects(audit, subject)
+    return [path for path in existing(printed_tables(audit)) if TABLES[Path(path).stem].subject in subjects]
 
 
 def figure_files(run: Run, subject: str | None = None) -> list[str]:
@@ -21,7 +37,7 @@ def figure_files(run: Run, subject: str | None = None) -> list[str]:
     subjects = _subjects(run.audit, subject)
     empty = empty_figures(run)
     names = [name for name, entry in FIGURES.items() if entry.subject in subjects and name not in empty]
-    return [f"{run.audit.root}/figures/{name}.png" for name in names]
+    return run.audit.each(paths.FIGURE, name=names)
 
 
 def empty_figures(run: Run) -> dict[str, str]:
@@ -33,12 +49,12 @@ def empty_figures(run: Run) -> dict[str, str]:
 
 def paper_files(audit: Audit) -> list[str]:
     """Paths of the video paper's tables and figures. One job makes them all."""
-    return [f"{audit.root}/paper/{name}" for name in PAPER]
+    return audit.each(paths.PAPER_FILE, name=PAPER)
 
 
 def experiment_files(audit: Audit) -> list[str]:
     """Paths of the InvMM paper's exhibits."""
-    return [f"{audit.root}/paper/{name}" for name in experiments_of(audit)]
+    return audit.each(paths.PAPER_FILE, name=experiments_of(audit))
 
 
 def files_of_both_papers(audit: Audit) -> list[str]:
@@ -54,13 +70,13 @@ def default_paper_files(run: Run) -> list[str]:
 
 def with_document(audit: Audit, files: list[str]) -> list[str]:
     """Some files of the folder `paper`, and paper.tex. Without any, it is only kept up to date."""
-    document = [f"{audit.root}/paper/paper.tex"]
+    document = [audit.path(paths.PAPER_DOCUMENT)]
     return [*files, *document] if files else existing(document)
 
 
 def outlived_figures(run: Run) -> list[str]:
     """Paths of figures that another configuration of this run left, and that show nothing now. They are made again."""
-    return existing(f"{run.audit.root}/figures/{name}.png" for name in empty_figures(run))
+    return existing(run.audit.each(paths.FIGURE, name=empty_figures(run)))
 
 
 def deduplicated_corpus(config: Config) -> str:

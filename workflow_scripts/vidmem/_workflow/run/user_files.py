@@ -14,6 +14,7 @@ from ..._base.code_digest import PLANNED, digest_files
 from ..._config.sharding import MINIATURE
 from ..._inputs.listing.corpus import LISTED_FILES
 from ..._models.prompts.sample_prompts import n_changed
+from ..._run.paths import KEPT_LISTS
 from ...errors import VidmemError
 from .configuration import tell
 from .context import Run
@@ -48,7 +49,7 @@ def listing_of(run: Run, corpus: str) -> KeptListing:
     from ..._inputs.listing.kept_listing import KeptListing
 
     sources = run.config["corpora"][corpus]["sources"]
-    return KeptListing(f"{run.audit.root}/lists/{corpus}", sources, run.audit.shard_count(corpus))
+    return KeptListing(KEPT_LISTS.below(run.audit.root) / corpus, sources, run.audit.shard_count(corpus))
 
 
 @cache

@@ -19,6 +19,7 @@ from ..._models.fitting.choice import configured_loading
 from ..._models.fitting.denoiser_time import counted_pass_s
 from ..._models.fitting.machines import UNSEEN_GPU, Machine
 from ..._models.saved_files import with_commits
+from ..._run import paths
 from .gpus import gpu_uses
 from .quantities import Quantities, SetSize
 from .table import cost_table, costs_of
@@ -193,7 +194,9 @@ class CostModel:
         return [f"{role}-{name}" for role, own in names.items() for name in own]
 
     def _indexed_kinds(self, corpus: str) -> list[str]:
-        return [kind for kind in self.audit.kinds if f"{self.audit.root}/index/{corpus}/{kind}.faiss" in self.audit.indexes]
+        return [
+            kind for kind in self.audit.kinds if self.audit.path(paths.INDEX, corpus=corpus, kind=kind) in self.audit.indexes
+        ]
 
     def _sets_of(self, rule: str, wildcards: Wildcards) -> list[str]:
         """The sets that a job works on: its own, or every audited corpus."""
@@ -246,7 +249,7 @@ class CostModel:
 
     def record_of(self, model: str) -> Path:
         """The file that is written once a model has been fetched."""
-        return Path(self.audit.root, "models", f"{model}.json")
+        return paths.MODEL_RECORD.below(self.audit.root, model=model)
 
     def _count_pass(self, model: str, is_fetched: bool) -> float:
         """`is_fetched` only tells the cache that the files may have arrived."""

@@ -21,7 +21,8 @@ from typing import Any, NamedTuple
 from ..._config.audit import Audit
 from ..._config.descriptors import AUTO_ON_GPU
 from ..._models.saved_files import find_model, hub_cache, least_memory, parameter_counts
-from ..._run.record import read_record, record_file
+from ..._run import paths
+from ..._run.record import folder_of, read_record
 from ...errors import VidmemError
 from .published_sizes import PUBLISHED
 
@@ -64,7 +65,7 @@ def spread(config: MutableMapping[str, Any], given: Callable[[], int]) -> int:
         return 0
     count = read_record(config).get("gpus")
     if count is None:
-        has_begun = record_file(config).with_name("data").exists()
+        has_begun = paths.DATA.below(folder_of(config)).exists()
         count = 0 if has_begun or config.get("device") == "cpu" else given()
     if count and config.get("preset", "standard") == "standard" and isinstance(own := config.get("descriptors", {}), dict):
         config["descriptors"] = {"preset": AUTO_ON_GPU} | own

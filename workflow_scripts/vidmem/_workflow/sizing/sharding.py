@@ -24,7 +24,8 @@ from ..._config.completion import MOST_SAMPLE_SHARDS
 from ..._config.first_pass import has_first_pass
 from ..._config.schema import Config
 from ..._config.sharding import SHARDING, CorpusSize, Sharding
-from ..._run.record import MAX_SHARDS, read_record, shards_of_files, update_record
+from ..._run import paths
+from ..._run.record import MAX_SHARDS, has_stored_work, read_record, shards_of_files, update_record
 from .costs import LONGEST_CPU_JOB_S, CostModel
 from .gpus import NO_GPUS, Gpus
 from .model_shards import shards_for_models
@@ -128,7 +129,7 @@ def _shard_corpus(audit: Audit, name: str, fewest: int, readers: int, is_stated:
     if is_stated:
         return corpus
     needed = max(fewest, shards_by_size(audit, name, size))
-    stored = _stored_shards(Path(audit.root, "data", f"corpus-{name}"), recorded, fewest)
+    stored = _stored_shards(paths.SET.below(audit.root, set=f"corpus-{name}"), recorded, fewest)
     if not stored:
         return corpus._replace(shards=max(needed, readers), origin="size")
     if recorded and recorded.fractions != fractions:
@@ -149,21 +150,20 @@ def _stored_shards(folder: Path, recorded: Sharding | None, usual: int) -> int |
 def _stored_sample_shards(audit: Audit, record: Config, corpora: Mapping[str, Sharding], fewest: int) -> int | None:
     """The sample shards of the stored run; None if it has stored nothing that depends on them."""
     root = Path(audit.root)
-    has_inversions = any(root.glob("inversion/*/*"))
-    if not has_inversions and not any(root.glob("data/*/*")):
+    if not has_stored_work(root):
         return None
     if any(keys["origin"] != "stated" for keys in record.get("corpora", {}).values()):
         return record["sample_shards"]
     stored = [min(corpus.shards, MOST_SAMPLE_SHARDS) for corpus in corpora.values() if corpus.origin == "stored"]
     usual = max(*stored, record.get("gpus", 0)) if stored else fewest
-    generated = [root / "data" / f"generated-{model}" for model in audit.prompted]
+    generated = [paths.SET.below(root, set=f"generated-{model}") for model in audit.prompted]
     return shards_of_files(generated, "prompt_id", usual) or usual
 
 
 def _cut_scans(audit: Audit, name: str, corpus: Sharding, recorded: Sharding | None) -> Sharding:
     """The sharding of an audited corpus, with its slices and blocks."""
     root = Path(audit.root)
-    if recorded and _still_fits(recorded, corpus) and any(root.glob(f"data/corpus-{name}/*")):
+    if recorded and _still_fits(recorded, corpus) and (paths.SET / "*").find(root, set=f"corpus-{name}"):
         corpus = corpus._replace(slices=recorded.slices, blocks=recorded.blocks, planned_items=recorded.planned_items)
     else:
         slices, blocks = _slices_by_size(audit, name), _blocks_by_size(audit, name)

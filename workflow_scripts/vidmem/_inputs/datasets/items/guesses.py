@@ -1,7 +1,7 @@
 """Guesses from the pixels of files, made once: every job lists a folder again. Standard library only.
 
 Special cases:
-    * The guesses have names and a few colours of your files. So commands keep them in `results/<run>/guesses/`, which you
+    * The guesses have names and a few colours of your files. So commands keep them in `results/<run>/work/guesses/`, which you
       may delete, and Python calls keep them in memory.
 """
 
@@ -18,7 +18,7 @@ from typing import Any
 from ...._base.code_digest import digest_packages
 from ...._base.identity import hash_text
 from ...._base.reasons import restored, storable
-from ...._base.run_marks import MARK
+from ...._run import paths
 from ...video.files import state_of
 from .item import is_event_file
 
@@ -32,16 +32,16 @@ _UNSAVED: dict[Path, dict[str, Any]] = {}
 
 def share_guesses(run: Path) -> None:
     """Keep the guesses of this process, and of those that it starts, in the folder of a run."""
-    os.environ[FOLDER] = os.path.abspath(run / "guesses")
+    os.environ[FOLDER] = os.path.abspath(paths.GUESSES.below(run))
 
 
 def save_guesses() -> None:
     """Write the shared guesses that are new. They wait until a start has marked their folder as that of a run."""
     for file, guesses in list(_UNSAVED.items()):
-        if not os.path.exists(file.parents[1] / MARK):
+        if not os.path.exists(paths.MARK.below(paths.GUESSES.root_of(file.parent))):
             continue
         with suppress(OSError):
-            file.parent.mkdir(exist_ok=True)
+            file.parent.mkdir(parents=True, exist_ok=True)
             written = file.with_suffix(f".{os.getpid()}")
             written.write_text(json.dumps(storable(guesses)), encoding="utf-8")
             written.replace(file)

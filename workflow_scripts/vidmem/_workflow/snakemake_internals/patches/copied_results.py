@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from ...._base.file_dates import LONG_AGO_S, whole_files
+from ...._run import paths
 from ..patching import patch
 from ..plan import Plan
 
@@ -33,5 +34,5 @@ def _are_copied(plan: Plan, root: str) -> bool:
     """Whether results lie here of which Snakemake has no records."""
     from snakemake.io import IOFile
 
-    tables = [table.as_posix() for table in Path(root, "data").glob("*/*.parquet")]
+    tables = [table.as_posix() for table in (paths.SET / "*.parquet").find(root)]
     return bool(tables) and all(plan.recorded_parameters(IOFile(table, None)) is None for table in tables)

@@ -1,0 +1,27 @@
+"""The tables and figures of an audit, by subject."""
+
+from __future__ import annotations
+
+from importlib import import_module
+
+from ..._audit.stages.scans import scans_of
+from ..._base.store import save_json
+from ..._run import paths
+from ..._run.opened import OpenRun
+from ..exhibits.catalogue import module_of
+from ..exhibits.column_figures import words_figure
+from ..exhibits.figures import save_figure
+from ..exhibits.run import Run
+
+
+def make_exhibits(run: OpenRun, subject: str) -> None:
+    """Make the tables and figures of one subject, such as memorization. Its module says what they show."""
+    exhibits = Run.of(run)
+    with scans_of(run):
+        import_module("vidmem." + module_of(subject).replace("/", ".")).make(exhibits)
+    save_json(run.path(paths.TABLE_TEXTS, subject=subject), {name: one.to_json() for name, one in exhibits.printed.items()})
+
+
+def explain_figure(run: OpenRun, name: str, reason: str) -> None:
+    """In place of a figure that would show nothing, draw one that says why."""
+    save_figure(words_figure("Nothing to show", reason), run.audit.path(paths.FIGURE, name=name))

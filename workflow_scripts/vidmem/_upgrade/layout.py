@@ -1,0 +1,61 @@
+"""Where the files of a run lay up to 0.8.0: its working files stood at the top, beside its results. Standard library only."""
+
+from __future__ import annotations
+
+from fnmatch import fnmatchcase
+from pathlib import Path
+
+from .._run import paths
+from .._run.paths import RunPath
+
+MOVED = (
+    *("sharding.json", "logs", "benchmarks", "lists", "guesses", "extracted", "decoded", "follow", "followed.json"),
+    *("corpora", "models", "curation", "data", "background", "index", "matches", "segments", "verified", "regions", "pairs"),
+    *("slices", "negatives", "negatives-motion", "scores", "thresholds.json", "findings.parquet", "detection/tables"),
+    *("inversion", "train", "duplicates", "collection", "inversions", "model.json", "weights.json", "loading.json"),
+)
+"""The files and folders that lie in `work` today, under the same names."""
+PROMPT_TABLES = "prompts/*.parquet"
+"""These have moved, too, except for the curated prompts."""
+FORMER_SIGNS = (
+    ("data/corpus-*/*.clips.parquet",),
+    ("data/generated-*/*.clips.parquet",),
+    ("sharding.json", "logs/*/*.log"),
+    ("models/*.json", "logs/fetch_model"),
+    ("corpora/*.json", "logs/fetch_corpus"),
+    ("preflight.json", "logs/preflight.log"),
+    ("estimate.json", "logs/estimate.log"),
+    ("part.csv", "logs/part.log"),
+    ("trial.json", "logs/trial.log"),
+    ("lists/*/????????????*/*.jsonl",),
+    ("weights.json", "loading.json"),
+    ("weights.json", "inversions"),
+)
+"""Patterns of files that only such a run has together."""
+
+
+def todays_name(name: str) -> str:
+    """The name that a file of a run has today, from the one that it had. A name of today stays.
+
+    >>> [todays_name(name) for name in ("data/corpus-a/0.frames.npy", "prompts/a.parquet", "prompts/curated-a.parquet")]
+    ['work/data/corpus-a/0.frames.npy', 'work/prompts/a.parquet', 'prompts/curated-a.parquet']
+    """
+    is_prompt_table = fnmatchcase(name, PROMPT_TABLES) and not fnmatchcase(name, paths.CURATED_PROMPTS.pattern)
+    has_moved = is_prompt_table or any(f"{name}/".startswith(f"{moved}/") for moved in MOVED)
+    return (paths.WORK / name).name if has_moved else name
+
+
+def former_path(path: RunPath) -> RunPath:
+    """Where a working file of today lay."""
+    return RunPath(path.name.removeprefix(f"{paths.WORK.name}/"))
+
+
+def stored_files(root: Path, path: RunPath) -> list[Path]:
+    """The working files that fit a path, in a run of any release. Reading a run never moves its files."""
+    return path.find(root) or former_path(path).find(root)
+
+
+def former_entries(root: Path) -> list[str]:
+    """The names of the files and folders of a run that still have to move."""
+    tables = (file.relative_to(root).as_posix() for file in sorted(root.glob(PROMPT_TABLES)))
+    return [name for name in (*MOVED, *tables) if todays_name(name) != name and (root / name).exists(follow_symlinks=False)]
