@@ -1,4 +1,4 @@
-# The default audit: two small reference models with known training data. It takes minutes on a laptop CPU.
+# The built-in example: two small reference models with known training data. It takes minutes on a laptop CPU.
 # docs/reference/configuration.md lists the keys and their defaults.
 run: default
 seed: 0

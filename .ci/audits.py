@@ -65,7 +65,7 @@ def checked_verdict(run: str, counts: dict[str, int]) -> dict:
 
 
 def check_default() -> None:
-    """The default audit loses no clip, and finds the memorization of both models."""
+    """The built-in example loses no clip, and finds the memorization of both models."""
     models = checked_verdict("default", {"corpus-default": 138})
     expect("the answers by content", [model["content"]["answer"] for model in models.values()], ["replays"] * 2)
 

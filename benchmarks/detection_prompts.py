@@ -29,7 +29,7 @@ from vidmem._models.generation_spec import GenerationSpec
 from vidmem._video_paper.method.content import gsscd
 
 PRESET = PRESETS["sscd-160"]
-"""Descriptors of the default audit."""
+"""Descriptors of the built-in example."""
 BATCH = 16
 
 

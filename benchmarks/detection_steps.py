@@ -1,4 +1,4 @@
-"""Why the content magnitude of the default audit falls below chance after the first denoising step.
+"""Why the content magnitude of the built-in example falls below chance after the first denoising step.
 
     python benchmarks/detection_steps.py results/default
 
@@ -42,7 +42,7 @@ MIN_DUPLICATES = 16
 
 
 class Study:
-    """The model of the default audit, with its samples and their pairs. Its denoiser predicts the clean latents."""
+    """The model of the built-in example, with its samples and their pairs. Its denoiser predicts the clean latents."""
 
     def __init__(self, results: Path, weights: Path) -> None:
         self.config = yaml.safe_load((ROOT / "config.yaml").read_text())
@@ -147,7 +147,7 @@ def real_videos(study: Study) -> Iterator[dict]:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
-    parser.add_argument("results", type=Path, help="the results of the default audit")
+    parser.add_argument("results", type=Path, help="the results of the built-in example")
     parser.add_argument("--weights", type=Path, help="SSCD; by default that of the tests")
     options = parser.parse_args()
     study = Study(options.results, options.weights or use_sscd())

@@ -1,4 +1,4 @@
-# How few steps may the default audit take? The reference text-to-video model, sampled with fewer steps and another solver.
+# How few steps may the built-in example take? The reference text-to-video model, sampled with fewer steps and another solver.
 #   snakemake --cores all --configfile benchmarks/samplers.yaml
 # benchmarks/README.md has what one run found.
 run: samplers

@@ -26,7 +26,7 @@ corpora:
       - {name: film, kind: list, path: detection-study/film.csv, fps: 12.5}
       - {name: photographs, kind: list, path: detection-study/photographs.csv, split: image}
 
-# Half of the negative prompts come from the default audit's grammar, half from another. They are sampled too,
+# Half of the negative prompts come from the built-in example's grammar, half from another. They are sampled too,
 # because some reproduce a video that was duplicated under another prompt.
 models:
   second: &second

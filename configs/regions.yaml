@@ -1,5 +1,5 @@
 # Memorization of regions, on videos of 256 pixels. Regions need frames of at least 160 pixels, which rules out the
-# 32-pixel models of the default audit.
+# 32-pixel models of the built-in example.
 # It is the benchmark of benchmarks/region_field.md, with fixed thresholds. For your own data, start from your-model.yaml.
 #   python benchmarks/part_copies.py            # writes synthetic partial copies, and a list with the ground truth
 #   vidmem configs/regions.yaml

@@ -1,4 +1,4 @@
-"""Make the pictures of the documentation from the finished default audit.
+"""Make the pictures of the documentation from the finished built-in example.
 
 python docs/pictures/make.py [results/default]
 """
@@ -30,7 +30,7 @@ FIGURES = {
 METRICS = {"gsscd": "GSSCD", "ofs_k": "OFS-3", "wofs_k": "WOFS-3"}
 SETS = ("generated-reference-text", "generated-reference-unconditional", "corpus-default")
 THRESHOLD = 0.5
-"""Threshold of the default audit, for every metric."""
+"""Threshold of the built-in example, for every metric."""
 DPI = 140
 """Pixels to the inch at which the type of a figure is as large as that of the manual."""
 

@@ -1,4 +1,4 @@
-"""Draw the rule graph of the default audit, grouped by the stages of the Snakefile. It needs Graphviz.
+"""Draw the rule graph of the built-in example, grouped by the stages of the Snakefile. It needs Graphviz.
 
 python docs/pictures/rule_graph.py
 """
@@ -34,7 +34,7 @@ def stages() -> dict[str, list[str]]:
 
 
 def job_graph() -> tuple[dict[str, str], list[Arrow]]:
-    """The rule of each job of the default audit, and the arrows between the jobs, as Snakemake plans them."""
+    """The rule of each job of the built-in example, and the arrows between the jobs, as Snakemake plans them."""
     command = [sys.executable, "-m", "snakemake", "--snakefile", str(ROOT / "Snakefile"), "--cores", "1", "--dag"]
     with tempfile.TemporaryDirectory() as empty:
         dot = subprocess.run(command, cwd=empty, capture_output=True, text=True, check=True).stdout

@@ -466,7 +466,7 @@ def _example(folder: Path, options: Sequence[str]) -> str:
 
 
 def _only_audit(folder: Path) -> str:
-    """Configuration of the only audit in ./results: of folders, or the default one.
+    """Configuration of the only audit in ./results: of folders, or the built-in example.
 
     Raises:
         VidmemError: there is none, or there are several.

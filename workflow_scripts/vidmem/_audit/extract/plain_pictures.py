@@ -26,7 +26,7 @@ from ...errors import VidmemError
 SIDE = 256
 PLAIN = 0.45
 """Cosine from which on a frame counts as plain. 84 % of 336 title cards in other fonts and colours reach it by sscd-288,
-and 93 % do by sscd-160. Frames of the default audit, 400 pictures of CIFAR-10 and 150 handwritten digits have at most 0.39.
+and 93 % do by sscd-160. Frames of the built-in example, 400 pictures of CIFAR-10 and 150 handwritten digits have at most 0.39.
 Small figures on a plain ground reach it too, so shows_figure has the last word."""
 GROUNDS = [
     ((0, 0, 0), (255, 255, 255)), ((255, 255, 255), (0, 0, 0)), ((20, 30, 110), (250, 220, 60)),

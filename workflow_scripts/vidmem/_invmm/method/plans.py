@@ -145,7 +145,7 @@ PRESETS = {
         sampler_steps=50,
         mode="caption",
     ),
-    # Our own plan for the default audit: the rule of the official scripts with few steps, for a budget of minutes.
+    # Our own plan for the built-in example: the rule of the official scripts with few steps, for a budget of minutes.
     "small": _SMALL,
     # Our own plan: `small`, but hopeless images are given up after a quarter of the steps. All others get the same score
     # (benchmarks/README.md has what that misses).

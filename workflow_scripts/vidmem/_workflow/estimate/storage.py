@@ -15,8 +15,8 @@ from .sizes import SizedAudit
 from .workload import Workload, frames_made, passes, region_counts
 
 ROW_BYTES = {"guidance": 6.2, "clips": 320, "frames": 6, "pairs": 60, "fixed": 12e6}
-"""Bytes measured on the default audit. A compressed row of guidance; what a clip, a frame and a frame pair add to tables; and
-fixed: all figures, clips and logs together."""
+"""Bytes measured on the built-in example. A compressed row of guidance; what a clip, a frame and a frame pair add to tables;
+and fixed: all figures, clips and logs together."""
 
 
 def audit_storage(sized: SizedAudit) -> dict[str, Span]:

@@ -36,7 +36,7 @@ shared:
 # Rate in estimate/rates.py explains the keys. `python benchmarks/rates.py results/<run>` prints such entries.
 devices:
   cpu:
-    source: "costs.yaml, cpu: default audit alone on two cores of an AMD EPYC (AVX-512), a core a job, 2026-11-22, commit 2cc8b06"
+    source: "costs.yaml, cpu: built-in example alone on two cores of an AMD EPYC (AVX-512), a core a job, 2026-11-22, commit 2cc8b06"
     rates:
       - {of: torch, unit: job, seconds: 9.0}
       - {of: reference_models/text-to-video, variant: 8x32x32, rule: generate_clips, unit: evaluation, seconds: 0.0407, start: 9.0}
