@@ -72,6 +72,6 @@ estimate:
   clips: {webvid: 2900}
   heldout: {webvid: 500}
   video_s: {webvid: 18}
-  # Assumed for a GPU of the A100's class, and not measured. Put in the rates of yours.
+  # Assumed for a GPU of the A100's class. Put in the rates of yours.
   seconds: {modelscope: 0.1}
   gpu: {descriptors_per_s: 1000, flows_per_s: 100, tflops: 10}
