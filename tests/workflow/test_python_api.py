@@ -43,7 +43,7 @@ def examples(language):
 
 @pytest.fixture(scope="module")
 def folder(weights, tmp_path_factory):
-    """The files that the README names."""
+    """The folders that the README names, with synthetic videos."""
     folder = tmp_path_factory.mktemp("readme")
     (folder / "results").mkdir()
     (folder / "results/weights").symlink_to(weights)
@@ -171,9 +171,10 @@ def test_a_scan_of_images_equals_the_workflow(weights, run, tmp_path):
 
 @pytest.mark.slow
 def test_the_python_of_the_readme_runs(folder, audited):
+    code = "\n".join(examples("python")).replace("cropped.mp4", "copy.mp4").replace("bigbuckbunny.mp4", "film.mp4")
     names = {}
     with contextlib.chdir(folder):
-        exec("\n".join(examples("python")), names)
+        exec(code, names)
     assert (names["pair"].verified, names["pair"].training_s) == (True, pytest.approx((3.5, 5.5), abs=0.26))
     assert set(names["result"].copies["generated_file"]) == {"copy.mp4", "other.mp4"}
 
