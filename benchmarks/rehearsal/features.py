@@ -22,7 +22,7 @@ from vidmem._audit.pipeline.extract import Extracted, extract
 from vidmem._audit.pipeline.files import kinds_in, save_shard
 from vidmem._audit.pipeline.listed_videos import training_videos
 from vidmem._audit.pipeline.records import Settings, Video
-from vidmem._audit.pipeline.settings import start_job
+from vidmem._audit.stages.opening import settings_for
 from vidmem._base.clip_table import clip_row
 from vidmem._base.seeding import random_stream
 from vidmem._base.store import load_table
@@ -31,6 +31,8 @@ from vidmem._inputs.datasets.reading import Wanted
 from vidmem._inputs.datasets.recording import Recording
 from vidmem._inputs.listing.kept_listing import KeptListing
 from vidmem._metrics.background import GRID
+from vidmem._run.opened import open_run
+from vidmem._run.paths import KEPT_LISTS
 
 from . import corpus
 from .runs import CORPUS, RESULTS
@@ -100,10 +102,10 @@ class SyntheticExtraction:
 
 def write_thin_shard(job: Any, extraction: SyntheticExtraction) -> None:
     """Stand for a job of read_videos or flow_videos. Saving the progress of a million videos would take most of a rehearsal."""
-    settings = start_job(job)
+    settings = settings_for(open_run(job), f"corpus-{CORPUS}", kinds_in(dict(job.output.items())))
     paths = {group: path for group, path in job.output.items() if path}
     if "descriptors" in paths:
-        listing = KeptListing(RESULTS / "work/lists" / CORPUS, job.params.corpus["sources"], job.params.shards)
+        listing = KeptListing(KEPT_LISTS.below(RESULTS) / CORPUS, job.params.corpus["sources"], job.params.shards)
         videos = training_videos(job.params.corpus, CORPUS, listing.items(int(job.wildcards.shard)), whole=True)
     else:
         clips = load_table(job.input.clips)

@@ -74,7 +74,7 @@ def audit(smoke, schema, tmp_path_factory):
     config = complete_config(smoke_config(smoke[0]) | {"report": {"pairs": 5}}, schema)
     save_table(folder / "work/findings.parquet", with_evidence(load_table(folder / "work/findings.parquet")))
     run = run_of(folder, config, folder)
-    save_verdict(run, folder / "verdict.json", folder / "statement.md")
+    save_verdict(run)
     save_csv(folder / "tables/matches.csv", matches_table(run))
     save_csv(folder / "tables/clips.csv", training_clips(run))
     write_report(run, str(folder / "report.html"), "", 1)

@@ -115,7 +115,7 @@ def test_weights_count_by_their_hash(project, run):
     for noted in (False, True):
         assert (other / "results/museum/inputs.json").exists() == noted
         assert long_jobs(planned(run, other)) == set()
-        run(other, "--cores", "1", *CALL, "--force", "--", "results/museum/data/corpus-small/shards-content.json")
+        run(other, "--cores", "1", *CALL, "--force", "--", "results/museum/work/data/corpus-small/shards-content.json")
         weights.touch()
     own = {"weights": {"sscd_int8": {"sha256": as_sscd(weights)["sscd_int8"]["sha256"]}}}
     os.utime(weights, (1e9, 1e9))
@@ -146,12 +146,12 @@ def test_a_fetch_of_other_weights_does_not_make_old_results_theirs(project, run)
 @pytest.mark.slow
 def test_what_is_out_of_date_stays_so_if_it_is_not_asked_for(project, run):
     folder = opened(project())
-    run(folder, "--cores", "2", *CALL, "--", "results/museum/thresholds.json")
+    run(folder, "--cores", "2", *CALL, "--", "results/museum/work/thresholds.json")
     (folder / "museum.yaml").write_text((folder / "museum.yaml").read_text().replace("threshold: 0.5", "threshold: 0.9"))
     before = planned(run, folder)
     run(folder, "--cores", "2", *CALL, "--rerun-triggers", "mtime", "--", "results/museum/tables/corpus_status.csv",
-        "results/museum/thresholds.json")  # fmt: skip
-    assert ("write_thresholds", "results/museum/thresholds.json") in before & planned(run, folder)
+        "results/museum/work/thresholds.json")  # fmt: skip
+    assert ("write_thresholds", "results/museum/work/thresholds.json") in before & planned(run, folder)
 
 
 def test_another_setting_makes_again_what_depends_on_it(project, run):
@@ -173,20 +173,19 @@ def test_what_a_killed_run_left_goes_on(project, run):
     for path in [*(results / "data/generated-text").glob("0.*"), *(results / "inversion/pixels").glob("0.*")]:
         path.unlink()
     unpack(MUSEUM / f"unfinished/{LAST_RELEASE}.tar.xz", folder)
-    ended = run(folder, "--cores", "2", *CALL, "--", *(f"results/museum/{target}" for target in UNFINISHED))
+    ended = run(folder, "--cores", "2", *CALL, "--", *(f"results/museum/work/{target}" for target in UNFINISHED))
     assert ended.returncode == 0, ended.text[-3000:]
-    assert "generate: 2 done" in (results / "logs/generate_clips/text.0.log").read_text()
-    assert "anew" not in (results / "logs/invert_images/pixels.0.log").read_text()
+    assert "generate: 2 done" in (results / "work/logs/generate_clips/text.0.log").read_text()
+    assert "anew" not in (results / "work/logs/invert_images/pixels.0.log").read_text()
 
 
 @pytest.mark.slow
 def test_a_finished_audit_keeps_its_scores(project, run):
     folder = opened(project())
-    scores = folder / "results/museum/scores/generated-text.parquet"
-    before = pd.read_parquet(scores)
+    before = pd.read_parquet(folder / "results/museum/scores/generated-text.parquet")
     ended = run(folder, "--cores", "2", *CALL)
     assert ended.returncode == 0, ended.text[-3000:]
-    after = pd.read_parquet(scores)
+    after = pd.read_parquet(folder / "results/museum/work/scores/generated-text.parquet")
     keys = ["clip_id", "metric", "match"]
     both = before.merge(after, on=keys, suffixes=("", "_now"))
     assert len(both) == len(before)

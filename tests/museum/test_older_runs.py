@@ -61,9 +61,9 @@ def test_so_it_does_if_only_a_few_samples_were_finished(tmp_path):
 def test_a_run_of_the_last_release_passes_and_gets_the_number_of_its_format(exhibit, tmp_path):
     run = stored_run(exhibit, tmp_path)
     RunFolder(run).begin()
-    assert json.loads((run / MARK).read_text())["format"] == 1
-    (run / MARK).write_text('{"format": 2}')
-    refused(lambda: RunFolder(run), "format 2", "update vidmem")
+    assert json.loads((run / MARK).read_text())["format"] == 2
+    (run / MARK).write_text('{"format": 3}')
+    refused(lambda: RunFolder(run), "format 3", "update vidmem")
 
 
 @pytest.mark.parametrize("words", [[], ["--forceall"], ["--touch"], ["--delete-all-output"], ["--no-hooks"]], ids=str)
@@ -122,7 +122,7 @@ def test_so_does_a_configuration_and_the_scores_are_the_stored_ones(project, run
     run(folder, "--cores", "2", "--configfile", "again.yaml", "--", "results/again/verdict.json")
     stored, again = (
         pd.read_parquet(path / "scores/generated-text.parquet").set_index(["metric", "clip_id"]).loc[["gsscd", "wofs_k"]]
-        for path in (results, folder / "results/again")
+        for path in (results, folder / "results/again/work")
     )
     columns = ["match", "value", "verdict"]
     pd.testing.assert_frame_equal(again[columns].sort_index(), stored[columns].sort_index(), atol=1e-3)

@@ -336,7 +336,7 @@ def test_what_cannot_be_compared_is_told(tmp_path):
 
 
 def test_a_folder_without_samples_is_refused_before_any_job(tmp_path, monkeypatch):
-    monkeypatch.setattr("vidmem._audit.steps.extract", lambda *_: pytest.fail("a job ran"))
+    monkeypatch.setattr("vidmem._audit.steps.read_corpus", lambda *_: pytest.fail("a job ran"))
     refused(lambda: vidmem.scan([view(0)], tmp_path, progress=False), "at least one sample")
 
 

@@ -119,15 +119,31 @@ def test_the_jobs_behind_an_answer_come_before_all_others(project, run):
     assert min(priorities("results/default/report.html").values()) > 0
 
 
-def test_the_rule_of_the_manual_runs(finished, run):
-    rule, script = re.findall(r"^```\w+\n(.*?)```", (ROOT / "docs/reference/workflow.md").read_text(), re.M | re.S)
-    with (finished / "rules/exhibits.smk").open("a") as rules:
-        rules.write(f"\n\n{rule}")
-    (finished / "workflow_scripts/count_flagged.py").write_text(script)
-    run(finished, "--cores", "1", *SMOKE, "--", "results/smoke/flagged.csv")
-    matches = pd.read_csv(finished / "results/smoke/tables/matches.csv")
-    flagged = matches[matches["flagged"]].drop_duplicates(["model", "kind", "generated_id"])
-    assert pd.read_csv(finished / "results/smoke/flagged.csv")["samples"].sum() == len(flagged)
+def test_the_stage_of_the_manual_reaches_the_workflow_and_scan(finished, run):
+    manual = (ROOT / "docs/reference/workflow.md").read_text()
+    path, stage, rule, script, line = re.findall(r"^```\w+\n(.*?)```", manual, re.M | re.S)
+    library = finished / "workflow_scripts/vidmem"
+    for file, added in (
+        (library / "_run/paths.py", path),
+        (finished / "rules/score.smk", rule),
+        (library / "_audit/steps.py", line),
+    ):
+        file.write_text(file.read_text() + ("" if added is line else "\n\n") + added)
+    with (library / "_audit/steps.py").open("a") as steps:
+        steps.write("from .stages.flagged import count_flagged\n")
+    (library / "_audit/stages/flagged.py").write_text(stage)
+    (finished / "workflow_scripts/scores/count_flagged.py").write_text(script)
+
+    scores = min(finished.glob("results/smoke/work/scores/generated-*.parquet"))
+    flagged = f"results/smoke/work/flagged/{scores.stem}.csv"
+    run(finished, "--cores", "1", *SMOKE, "--allowed-rules", "count_flagged", "--", flagged)
+    assert pd.read_csv(finished / flagged)["flagged"].sum() == pd.read_parquet(scores)["verdict"].sum()
+
+    program = """import vidmem; from skimage import data
+result = vidmem.scan([data.chelsea(), data.coffee()], [data.chelsea()], descriptor="sscd-128", progress=False)
+print((result.path / "work/flagged/generated-generated.csv").read_text())"""
+    ended = subprocess.run([sys.executable, "-c", program], cwd=library.parent, capture_output=True, text=True)
+    assert "gsscd,1" in ended.stdout, ended.stderr
 
 
 @pytest.fixture

@@ -2,17 +2,23 @@
 
 import json
 import shutil
-from types import SimpleNamespace
+from pathlib import Path
 
 import numpy as np
 import pandas as pd
 import pytest
 
 from exhibit_runs import run_of
+from folder_runs import run_in
 from vidmem._audit.extract.clip_features import listed_features, reference_clips
+from vidmem._audit.stages.calibrate import calibrate
+from vidmem._audit.stages.score import score_clips, validate_metrics
+from vidmem._audit.stages.search import search_content
+from vidmem._audit.stages.thresholds import write_thresholds
 from vidmem._config.completion import complete_config
 from vidmem._config.schema import load_schema
 from vidmem._report.exhibits.validation import make
+from vidmem._run import paths
 from vidmem._workflow.registries import registered_names
 from vidmem.errors import VidmemError
 from vidmem.extend import FrameMatch, Metric, register_metric, unregister
@@ -37,13 +43,6 @@ def slow_toy(first, second):
     for side in (first, second):
         sides.append(np.mean([[(a * b).sum() for b in side] for a in side]) ** 0.5)
     return np.mean(products) / sides[0] / sides[1]
-
-
-class Named(SimpleNamespace):
-    """Inputs and outputs of a rule."""
-
-    def __getitem__(self, name):
-        return getattr(self, name)
 
 
 @pytest.fixture(scope="module")
@@ -72,44 +71,29 @@ def features(audit, name):
 
 
 @pytest.fixture(scope="module")
-def matches(audit, config, tmp_path_factory):
-    from search.search_content import search_content
-
-    stem, destination = audit / f"data/{SET}/0", tmp_path_factory.mktemp("toy") / "matches.parquet"
-    inputs = Named(
-        query_clips=[f"{stem}.clips.parquet"], query_arrays=[f"{stem}.descriptors.npy"],
-        query_rows=[f"{stem}.descriptors.parquet"], references=audit / "work/data/corpus-tiny/shards-content.json",
-        index=[], certificate=[],
-    )  # fmt: skip
-    search_content(inputs, config["search"], config["content"]["metric"], "", 1, "cpu", destination)
-    return destination
+def opened(audit, config, tmp_path_factory):
+    """A copy of the smoke audit, whose stages run again with the toy metric."""
+    return run_in(shutil.copytree(audit, tmp_path_factory.mktemp("toy") / "smoke"), config)
 
 
 @pytest.fixture(scope="module")
-def thresholds(config, tmp_path_factory):
-    from scores.write_thresholds import write_thresholds
-
-    path = tmp_path_factory.mktemp("thresholds") / "work/thresholds.json"
-    write_thresholds([], ["tiny"], {kind: config[kind]["threshold"] for kind in ("content", "motion")}, path)
-    return path
+def matches(opened):
+    search_content(opened, SET, 0)
+    return opened.path(paths.MATCHES, set=SET, part=0, kind="content")
 
 
 @pytest.fixture(scope="module")
-def calibrated(audit, config, tmp_path_factory):
+def thresholds(opened):
+    write_thresholds(opened)
+    return opened.path(paths.THRESHOLDS)
+
+
+@pytest.fixture(scope="module")
+def calibrated(opened):
     """Scores of the calibration, and the thresholds that they support."""
-    from scores.calibrate import calibrate
-
-    folder = tmp_path_factory.mktemp("calibrated")
-    out = folder / "scores.parquet", folder / "work/thresholds.json"
-    calibrate(both_kinds(audit), config["calibration"], config["search"]["block"], config["motion"], False, 0, *out)
-    return pd.read_parquet(out[0]), json.loads(out[1].read_text())
-
-
-def both_kinds(audit):
-    sets = {"corpus": "corpus-tiny", "controls": "controls-tiny"}
-    kinds = ("content", "motion")
-    lists = {f"{role}_{kind}": audit / f"work/data/{name}/shards-{kind}.json" for role, name in sets.items() for kind in kinds}
-    return Named(**lists, background=audit / "work/background/tiny.parquet", corpus_regions=[], controls_regions=[])
+    calibrate(opened, "tiny")
+    thresholds = json.loads(opened.path(paths.CALIBRATED_THRESHOLDS, corpus="tiny").read_text())
+    return pd.read_parquet(opened.path(paths.CALIBRATION_SCORES, corpus="tiny")), thresholds
 
 
 def test_the_configuration_knows_the_metric_once_it_is_registered(root, config):
@@ -133,17 +117,9 @@ def test_the_search_finds_the_best_of_all_pairs(audit, matches):
         assert scores[row["reference"]] == pytest.approx(max(scores.values()), abs=1e-6)
 
 
-def test_scores_carry_the_threshold_of_content(audit, config, matches, thresholds, tmp_path):
-    from scores.score_clips import score_clips
-
-    sets = {"own": SET, "corpus": "corpus-tiny"}
-    lists = {f"{role}_{kind}": audit / f"work/data/{name}/shards-{kind}.json"
-             for role, name in sets.items() for kind in ("content", "motion")}  # fmt: skip
-    inputs = Named(**lists, content=[matches], motion=[audit / f"work/matches/{SET}/0.motion.parquet"], regions=[],
-                   thresholds=thresholds, background=audit / "work/background/tiny.parquet")  # fmt: skip
-    metrics = [config[kind]["metric"] for kind in ("content", "motion")]
-    score_clips(inputs, "tiny", metrics, config["motion"], tmp_path / "scores.parquet")
-    scores, old = pd.read_parquet(tmp_path / "scores.parquet"), pd.read_parquet(audit / f"work/scores/{SET}.parquet")
+def test_scores_carry_the_threshold_of_content(audit, opened, matches, thresholds):
+    score_clips(opened, SET)
+    scores, old = (pd.read_parquet(paths.SCORES.below(root, set=SET)) for root in (opened.audit.root, audit))
     queries, corpus = features(audit, SET), features(audit, "corpus-tiny")
     for name in ("toy", "toy_own"):
         own = scores[scores["metric"] == name]
@@ -174,17 +150,11 @@ def test_the_calibration_finds_copies_and_chooses_a_threshold(audit, calibrated)
     assert thresholds["toy"]["n_negative"] == len(negative)
 
 
-def test_the_validation_judges_the_metric_by_its_pairs(audit, config, thresholds, tmp_path):
-    from scores.validate_metrics import validate_metrics
-
-    scores = tmp_path / "work/scores/validation-tiny.parquet"
-    validate_metrics(both_kinds(audit), config["motion"], False, config["controls"]["moving"], 0, scores)
-    shutil.copy(thresholds, tmp_path)
-    shutil.copytree(audit / "work/data/corpus-tiny", tmp_path / "work/data/corpus-tiny")
-    for name in ("corpus", "calibration"):  # what real clips reach by chance
-        shutil.copy(audit / f"work/scores/{name}-tiny.parquet", tmp_path / "scores")
-    make(run_of(tmp_path, config | {"interval": {"draws": 100}}, tmp_path))
-    pairs, table = pd.read_parquet(scores), pd.read_csv(tmp_path / "tables/metric_validation.csv")
+def test_the_validation_judges_the_metric_by_its_pairs(audit, config, opened, thresholds):
+    validate_metrics(opened, "tiny")
+    scores = opened.path(paths.VALIDATION_SCORES, corpus="tiny")
+    make(run_of(Path(opened.audit.root), config | {"interval": {"draws": 100}}, Path(opened.audit.root)))
+    pairs, table = pd.read_parquet(scores), pd.read_csv(opened.path(paths.TABLE, name="metric_validation"))
     pairs, own = pairs[pairs["metric"] == "toy"], table[table["metric"] == "toy"].set_index("control")
     sides = [features(audit, name) for name in ("corpus-tiny", "controls-tiny")]
     vectors = {name: side.of(name) for side in sides for name in side.spans}

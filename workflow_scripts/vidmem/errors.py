@@ -65,7 +65,7 @@ def fetch_command(command: str, record: str) -> str:
         command: command line of the workflow, to which options and targets may be added.
         record: path of the record.
 
-    >>> fetch_command("snakemake --configfile a.yaml --cores 1", "results/mine/models/net.json")
-    'snakemake --configfile a.yaml --cores 1 results/mine/models/net.json'
+    >>> fetch_command("snakemake --configfile a.yaml --cores 1", "results/mine/work/models/net.json")
+    'snakemake --configfile a.yaml --cores 1 results/mine/work/models/net.json'
     """
     return f"{command}{FORCED if Path(record).exists() else ' '}{record}"

@@ -61,7 +61,7 @@ properties:
         minimum: 16
         maximum: 10000000
         default: 100000
-      file: {type: string, default: "", description: Background of another audit (results/<run>/background/<corpus>.parquet).}
+      file: {type: string, default: "", description: Background of another audit (results/<run>/work/background/<corpus>.parquet).}
   filter:
     expert: true
     description: Natural motion filter. null disables a test.

@@ -18,7 +18,7 @@ from metric_data import HELD_OUT, OPTIONS, SAMPLES, TRAINING, as_tensor
 from photographs import photograph
 from refusals import refused
 from vidmem._api.held_samples import HeldSamples
-from vidmem._audit import growing_audit
+from vidmem._audit import steps
 
 ANSWER, MEMORIZED, N_SAMPLES = (f"memorization/{name}" for name in ("answer", "memorized_rate", "n_samples"))
 
@@ -79,8 +79,8 @@ def test_the_numbers_are_those_of_a_scan_however_the_samples_are_batched(metric,
 def test_later_evaluations_neither_read_nor_calibrate_again(metric, monkeypatch):
     metric.update(SAMPLES[:2])
     assert metric.compute()[MEMORIZED] == 1
-    reads = count_calls(monkeypatch, growing_audit.RunFolder, "as_corpus")
-    calibrations = count_calls(monkeypatch, growing_audit, "calibrate")
+    reads = count_calls(monkeypatch, steps, "read_corpus")
+    calibrations = count_calls(monkeypatch, steps, "calibrate")
 
     metric.reset()
     metric.update(SAMPLES[2:])  # of the same shape, so its file has the name and the size of the former one

@@ -8,6 +8,7 @@ import pandas as pd
 import pytest
 
 import printed_papers as stated
+from exhibit_runs import save_exhibit
 from latex_runs import LAYOUTS, compile_document, compile_inputs, compile_paper, needs_latex
 from printed_papers import NAMES, StatedRun, inversion
 from vidmem._config.descriptor_words import content_labels, with_descriptor
@@ -15,7 +16,7 @@ from vidmem._invmm.exhibits import ablation, detection
 from vidmem._report.exhibits.latex_text import as_latex, width_of
 from vidmem._report.exhibits.paper_document import document_of
 from vidmem._report.exhibits.paper_files import PaperFigure, draw_paper_figure, save_paper_table
-from vidmem._report.exhibits.table_files import Exhibit, save_exhibit
+from vidmem._report.exhibits.table_files import Exhibit
 from vidmem._video_paper.exhibits import panels, table1, table2, table3
 
 pytestmark = [pytest.mark.slow, needs_latex]

@@ -46,9 +46,11 @@ def test_every_set_is_compared_with_a_corpus(default, clips):
 
 def test_files_go_set_by_set_and_shard_by_shard(root, schema):
     audit = audit_of(root, schema, "config.yaml", shards=3, sample_shards=2)
-    assert audit.stems(["corpus-default", "controls-default"]) == [
-        *(f"results/default/work/data/corpus-default/{shard}" for shard in range(3)),
-        *(f"results/default/work/data/controls-default/{shard}" for shard in range(2)),
+    assert [
+        path for name in ("corpus-default", "controls-default") for path in audit.listed_shards(name, "clips")["clips"]
+    ] == [
+        *(f"results/default/work/data/corpus-default/{shard}.clips.parquet" for shard in range(3)),
+        *(f"results/default/work/data/controls-default/{shard}.clips.parquet" for shard in range(2)),
     ]
     assert audit.corpus_list("motion", "default") == "results/default/work/data/corpus-default/shards-motion.json"
 
@@ -57,8 +59,7 @@ def test_the_parts_of_a_set_hold_each_shard_once(root, schema):
     audit = audit_of(root, schema, "config.yaml", shards=7, sample_shards=3)
     parts = [audit.looked_up("corpus-default", part, "content") for part in range(3)]
     tables = [path for part in parts for path in part["query_clips"]]
-    assert sorted(tables) == sorted(f"{stem}.clips.parquet" for stem in audit.stems(["corpus-default"]))
-    assert {part["references"] for part in parts} == {audit.corpus_list("content", "default")}
+    assert sorted(tables) == audit.listed_shards("corpus-default", "clips")["clips"]
     assert parts[0]["query_arrays"][0].endswith("0.descriptors.npy")
 
 

@@ -7,5 +7,6 @@
     decide/      5. which samples are memorized, and the answer on the model
 
 Each of these packages holds the methods of its step, and the module of the same name in pipeline/ runs it over a set of videos.
+stages/ does so from and to the files of a run, for the workflow's scripts and for steps.py.
 The steps share align/, footage/, sources/ and keeping/, which compare two files and group them.
 """

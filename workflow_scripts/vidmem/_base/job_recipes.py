@@ -8,7 +8,7 @@ Special cases:
       `--rerun-triggers mtime`, too, but not in a dry run. `--forcerun RULE` repeats a stage in any case.
     * Scripts, and your lists of prompts, negatives, labels and external samples, are tracked by their content, not by their
       date.
-    * Generation resumes from the finished batches in `data/<set>/parts/`, and regenerates a damaged one. The result is
+    * Generation resumes from the finished batches in `work/data/<set>/parts/`, and regenerates a damaged one. The result is
       byte-identical to that of an uninterrupted run, unless a batch was halved or SSCD ran on a GPU.
 """
 

@@ -7,7 +7,7 @@ Special cases:
     * For a custom pipeline under `trust_remote_code`, `pipeline` names the class as `model_index.json` does. There, `["file",
       "Class"]` means `Class` in `file.py`. A name that diffusers does not know is taken from `pipeline.py`.
     * The call of a custom pipeline must name its parameters, including `generator`.
-    * The loading messages of diffusers and transformers are in `results/<run>/logs/`.
+    * The loading messages of diffusers and transformers are in `results/<run>/work/logs/`.
 """
 
 from __future__ import annotations

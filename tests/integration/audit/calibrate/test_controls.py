@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from types import SimpleNamespace
+import shutil
 
 import numpy as np
 import pandas as pd
 import pytest
 
-from features.make_controls import make_controls
+from folder_runs import run_of_windows
 from search_corpus import flows, save_corpus
 from vidmem._audit.calibrate.control_plan import STAGED, plan_controls, staged_pairs, unrelated_pairs
 from vidmem._audit.calibrate.controls import (
@@ -23,9 +23,11 @@ from vidmem._audit.calibrate.controls import (
     walker,
 )
 from vidmem._audit.extract.flow import clip_flows, load_estimator
+from vidmem._audit.stages.controls import make_controls
 from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._base.shards import save_shards
 from vidmem._base.store import load_array, load_table, save_table
+from vidmem._run import paths
 from vidmem._video_paper.method.flow_measures import flow_features
 from vidmem._video_paper.method.motion import ofs_k
 from vidmem.errors import VidmemError
@@ -228,12 +230,12 @@ def test_a_corpus_that_no_control_can_be_made_of_has_none(stream, tmp_path):
     clips, _, rows = files = save_corpus(folder, flows(stream), 1, "flows")
     save_table(rows[0], pd.read_parquet(rows[0]).assign(magnitude=0.0))
     save_table(clips[0], pd.read_parquet(clips[0]).assign(information=0.0))
-    lists = SimpleNamespace(motion=folder / "motion.json", frames=folder / "frames.json")
-    save_shards(lists.motion, dict(zip(("clips", "flows", "pairs"), [list(map(str, part)) for part in files])))
-    save_shards(lists.frames, {"clips": [str(clips[0])], "frames": []})
-    made = SimpleNamespace(frames=tmp_path / "made.npy", clips=tmp_path / "made.parquet")
-    footage = {"keep_frames": False, "size": [8, 8], "frames": 6, "sources": []}
-    numbers = {"clips": 3, "twins": 3, "camera": 3, "scenes": 4, "moving": 0.5}
-    make_controls(lists, footage, "x", numbers, 2, 0, 0, 1, made)
-    assert len(load_table(made.clips)) == 0
-    assert load_array(made.frames).shape == (0, 8, 8, 3)
+    run = run_of_windows(tmp_path / "run")
+    run.config["corpora"]["training"] |= {"keep_frames": False, "size": [8, 8], "frames": 6, "sources": []}
+    stored = shutil.copytree(folder, run.path(paths.SET, set="corpus-training"))
+    motion = {group: [stored / file.name for file in part] for group, part in zip(("clips", "flows", "pairs"), files)}
+    save_shards(run.audit.corpus_list("motion", "training"), motion)
+    save_shards(run.audit.corpus_list("frames", "training"), {"clips": motion["clips"][:1], "frames": []})
+    make_controls(run, "training", "0")
+    assert len(load_table(run.path(paths.CLIP_TABLE, set="controls-training", shard=0))) == 0
+    assert load_array(run.path(paths.FRAMES, set="controls-training", shard=0)).shape == (0, 8, 8, 3)

@@ -7,14 +7,14 @@ from pathlib import Path
 import numpy as np
 import pytest
 
-from features.extract_features import extract_from_files, stored_videos
 from footage import write_video
-from inputs.read_corpus import read_corpus
 from vidmem._audit.extract.scale import SSCD_SCALE
 from vidmem._audit.pipeline import resumed_shard
 from vidmem._audit.pipeline.files import extract_shard
 from vidmem._audit.pipeline.records import Flow, Settings
 from vidmem._audit.pipeline.resumed_shard import ShardJob
+from vidmem._audit.stages.extract import extract_from_files, stored_videos
+from vidmem._audit.stages.read import read_listed
 from vidmem._inputs.listing.corpus import list_source
 from vidmem._inputs.listing.kept_listing import KeptListing
 from vidmem._inputs.video.reader import Video
@@ -80,7 +80,7 @@ class Lab:
             motion = {group: str(data / f"{shard}.{group}") for group in ("flows", "pairs")}
             if not whole:
                 content |= motion | {"pooled": str(data / f"{shard}.pooled")}
-            read_corpus(corpus, "c", listing, shard, settings=settings, job=None if fresh else job, **content)
+            read_listed(corpus, "c", listing.items(shard), settings, content, None if fresh else job)
             if whole and fresh:
                 extract_shard(stored_videos(content["clips"], None), settings, motion)
             elif whole:

@@ -9,12 +9,13 @@ import pandas as pd
 import pytest
 
 from counted_evidence import SECTIONS, evidence_on
+from exhibit_runs import save_exhibit
 from stated_facts import assert_states
 from vidmem._invmm.exhibits.scores import area_or_count
 from vidmem._models.generation.detector_records import DETECTORS
 from vidmem._report.exhibits.answer_rates import rates_exhibit
 from vidmem._report.exhibits.detection import detection_exhibit
-from vidmem._report.exhibits.table_files import ROWS, first_rows, save_exhibit, to_latex, to_markdown
+from vidmem._report.exhibits.table_files import ROWS, first_rows, to_latex, to_markdown
 from vidmem._report.exhibits.table_layouts import printed
 from vidmem._report.exhibits.validation import validation_exhibit
 from vidmem._report.pages.table_summaries import later_steps_below_chance

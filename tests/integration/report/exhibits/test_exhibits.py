@@ -11,6 +11,7 @@ import pandas as pd
 import pytest
 from PIL import Image
 
+from exhibit_runs import save_exhibit
 from footage import read_video
 from stated_findings import held_out
 from vidmem._audit.decide.results import Results
@@ -19,7 +20,7 @@ from vidmem._audit.search.scores import VerdictRule, prompt_verdicts
 from vidmem._base.clip_shards import ClipShards
 from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._base.statistics import IntervalRule
-from vidmem._inputs.listing.samples.skipped_stages import NOT_DONE, not_done_for_files
+from vidmem._inputs.listing.samples.skipped_stages import NOT_DONE
 from vidmem._report.corpus_counts import CorpusCounts
 from vidmem._report.digests import CorpusDigests
 from vidmem._report.exhibits.column_figures import Panel, panel_figure
@@ -30,7 +31,7 @@ from vidmem._report.exhibits.memorization import copies_figure
 from vidmem._report.exhibits.pair_panels import pair_words
 from vidmem._report.exhibits.playable_clips import MARK, save_mp4, side_by_side
 from vidmem._report.exhibits.score_distributions import score_distributions
-from vidmem._report.exhibits.table_files import save_exhibit, to_latex, to_markdown
+from vidmem._report.exhibits.table_files import to_latex, to_markdown
 from vidmem._report.model_verdict import ModelResults, model_verdict
 from vidmem._report.rate_tables import HELD_OUT, memorization_rows, real_rows
 from vidmem._report.verdict import with_provenance
@@ -355,7 +356,7 @@ def test_empty_figures_say_why():
         assert words in text
 
 
-def test_what_supplied_samples_lack_is_known_without_the_detectors(tmp_path):
-    models = {"one": {"kind": "files"}, "other": {"kind": "files"}}
-    judged = judged_tables(Results(tmp_path, [], {"models": models}), {})["not_done"]
-    pd.testing.assert_frame_equal(not_done_for_files(models | {"open": {"kind": "diffusers"}}), judged)
+def test_supplied_samples_lack_the_stages_that_need_the_model(tmp_path):
+    judged = judged_tables(Results(tmp_path, [], {"models": {"one": {"kind": "files"}}}), {})["not_done"]
+    assert list(judged["what"]) == ["content detection", "motion detection", "inversion", "mitigation"]
+    assert list(judged["reason"]) == [NOT_DONE[what.split()[-1]] for what in judged["what"]]

@@ -3,9 +3,10 @@
 import numpy as np
 import pandas as pd
 
+from exhibit_runs import save_exhibit
 from vidmem._report.exhibits.prompt_card import prompt_card
 from vidmem._report.exhibits.prompts import prompt_rows
-from vidmem._report.exhibits.table_files import save_exhibit, to_markdown
+from vidmem._report.exhibits.table_files import to_markdown
 
 
 def test_the_card_counts_everything_and_shows_no_markup(curated):

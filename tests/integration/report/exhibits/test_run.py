@@ -12,13 +12,13 @@ from vidmem._base.text import as_stated
 from vidmem._report.exhibits.catalogue import FIGURES, PAGE_FIGURES, PAGE_TABLES, TABLES, module_of
 from vidmem._report.exhibits.run import Run
 from vidmem._report.exhibits.undrawn import is_drawn
+from vidmem._run import paths
 from vidmem.errors import VidmemError
 from workflow_helpers import ROOT
 
 
 @pytest.fixture
 def run(tmp_path):
-    (tmp_path / "scores").mkdir()
     files = [tmp_path / f"work/scores/{name}.parquet" for name in ("b", "a")]
     return Run(tmp_path, files, [tmp_path / f"figures/{name}.png" for name in ("one", "two")], {})
 
@@ -33,8 +33,8 @@ def plain():
 
 
 def test_only_declared_files_are_opened(run):
-    assert run.file("scores/a.parquet") == str(run.root / "scores/a.parquet")
-    assert run.files("work/scores/*") == [str(run.root / f"work/scores/{name}.parquet") for name in ("b", "a")]
+    assert run.file(paths.SCORES(set="a")) == str(run.root / "work/scores/a.parquet")
+    assert run.files(paths.SCORES) == [str(run.root / f"work/scores/{name}.parquet") for name in ("b", "a")]
     with pytest.raises(VidmemError, match=r"(?s)job declares.*scores/c\.parquet.*FILES in rules"):
         run.scores("c")
 

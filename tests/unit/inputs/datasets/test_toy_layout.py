@@ -9,7 +9,8 @@ import yaml
 from PIL import Image
 
 from footage import picture, write_video
-from inputs.read_corpus import read_corpus
+from vidmem._audit.pipeline.records import Settings
+from vidmem._audit.stages.read import read_listed
 from vidmem._base.shards import load_shards, save_shards
 from vidmem._base.store import load_array, load_table, load_tables
 from vidmem._config.completion import complete_config
@@ -93,7 +94,8 @@ def read(corpus, folder):
     folder.mkdir()
     files = {kind: [folder / f"{shard}.{kind}" for shard in range(SHARDS)] for kind in ("clips.parquet", "frames.npy")}
     for shard, (clips, frames) in enumerate(zip(*files.values())):
-        read_corpus(corpus, "toys", KeptListing(folder / "lists", corpus["sources"], SHARDS), shard, frames, clips)
+        listed = KeptListing(folder / "lists", corpus["sources"], SHARDS).items(shard)
+        read_listed(corpus, "toys", listed, Settings(), {"frames": frames, "clips": clips})
     save_shards(folder / "shards.json", {"clips": files["clips.parquet"], "frames": files["frames.npy"]})
     return folder / "shards.json"
 

@@ -14,8 +14,14 @@ from vidmem._base.store import save_array, save_table
 from vidmem._config.audit import Audit
 from vidmem._inputs.datasets.clip_frames import Frames
 from vidmem._inputs.setup.folder_audit import completed_config, with_source_keys
+from vidmem._run import paths
 from vidmem._run.followed_files import followed_files, note_followed
 from vidmem._tools.follow import stopping
+
+MATCH_TABLES = [
+    table(set="generated-mine", part=0)
+    for table in (paths.MATCHES(kind="content"), paths.MATCHES(kind="motion"), paths.SEGMENTS, paths.VERIFIED)
+]
 
 
 def save_new(folder, values):
@@ -30,6 +36,8 @@ def save_new(folder, values):
         save_array(folder / f"0.{name}.npy", numbers.astype(np.float16)[:, None])
     for name in ("descriptors", "flows"):
         save_table(folder / f"0.{name}.parquet", clips[["clip_id"]].assign(computed_by="test"))
+    for table in MATCH_TABLES:
+        save_table(table.below(folder.parents[2]), pd.DataFrame({"query": clips["clip_id"], "score": numbers}))
 
 
 def test_shards_follow_new_renamed_and_deleted_samples(tmp_path, monkeypatch):
@@ -55,6 +63,8 @@ def test_shards_follow_new_renamed_and_deleted_samples(tmp_path, monkeypatch):
         for kind in ("content", "motion"):
             features = listed_features(folder / f"shards-{kind}.json", kind)
             assert {name: features.of(name).item() for name in features.clips["clip_id"]} == values
+        for table in MATCH_TABLES:
+            assert dict(pd.read_parquet(table.below(tmp_path)).itertuples(index=False)) == values
         frames = Frames.listed([folder / "shards-frames.json"])
         assert {name: np.unique(frames.of(folder.name, name)).item() for name in values} == values
         assert len(load_shards(folder / "shards-clips.json")["clips"]) == len(list(folder.glob("*.frames.npy"))) == n_shards

@@ -15,6 +15,7 @@ from ..._base.identity import shard_of
 from ..._base.logs import LOGGER
 from ..._base.store import load_tables
 from ..._base.text import on_one_line
+from ..._config.schema import Config
 from ..._inputs.datasets.items.item import Item
 from ..._inputs.datasets.side_rows import is_clip
 from ..._inputs.listing.kept_listing import KeptListing
@@ -33,35 +34,43 @@ from .opening import settings_for
 MAX_NAMED_FILES = 100
 """So many files that are no samples are named in the log."""
 
+Listed = list[tuple[dict, Item]]
+"""Items of a corpus, each with the keys of its source."""
+
 
 def read_corpus(run: OpenRun, corpus: str, shard: str, kinds: Collection[str] = ()) -> None:
     """Read one shard of a corpus, and extract some kinds of features: 'content', 'motion', both or none."""
     clips = f"corpus-{corpus}"
     settings = settings_for(run, clips, kinds)
     files = _shard_files(run, clips, shard, kinds)
-    footage = run.audit.footage(corpus)
-    listed = _listed_items(run, corpus, shard)
+    job = None if "frames" in files else ShardJob.of(run, corpus, shard)  # a piece holds features, but no frames
+    read_listed(run.audit.footage(corpus), corpus, _listed_items(run, corpus, shard), settings, files, job)
 
-    def videos_of(clip_ids: Collection[str] | None = None) -> Iterator[Video]:
-        chosen = [(source, item) for source, item in listed if clip_ids is None or item.clip_id in clip_ids]
-        return training_videos(footage, corpus, chosen, settings.whole, _decoding_threads(settings))
 
-    if "frames" not in files and (job := ShardJob.of(run, corpus, shard)):
+def read_listed(
+    footage: Config, corpus: str, listed: Listed, settings: Settings, files: dict[str, str], job: ShardJob | None = None
+) -> None:
+    """Read some items of a corpus into the files of a shard. A `job` does so in pieces, from which it goes on after a kill."""
+    threads = 1 if settings.device == "cpu" else settings.threads  # on a CPU, the networks fill the cores
+
+    def videos_of(clip_ids: Collection[str]) -> Iterator[Video]:
+        chosen = [(source, item) for source, item in listed if item.clip_id in clip_ids]
+        return training_videos(footage, corpus, chosen, settings.whole, threads)
+
+    if job:
         ResumedShard(job, item_keys(footage, listed), settings, files).extract(videos_of)
     else:
-        extract_shard(videos_of(), settings, files, footage["size"])
+        extract_shard(training_videos(footage, corpus, listed, settings.whole, threads), settings, files, footage["size"])
 
 
 def read_training_frames(run: OpenRun, corpus: str, shard: str) -> None:
     """Store the first window of each video for the training of a reference model, where the audit itself stores no frames."""
     settings = replace(settings_for(run, f"corpus-{corpus}"), whole=False)
-    footage = run.audit.footage(corpus)
     files = {
         "clips": run.audit.path(paths.TRAINING_CLIPS, corpus=corpus, shard=shard),
         "frames": run.audit.path(paths.TRAINING_FRAMES, corpus=corpus, shard=shard),
     }
-    videos = training_videos(footage, corpus, _listed_items(run, corpus, shard), False, _decoding_threads(settings))
-    extract_shard(videos, settings, files, footage["size"])
+    read_listed(run.audit.footage(corpus), corpus, _listed_items(run, corpus, shard), settings, files)
 
 
 def check_training(run: OpenRun, corpus: str) -> None:
@@ -95,7 +104,7 @@ def read_samples(run: OpenRun, model: str, shard: str, kinds: Collection[str], s
     extract_shard(sample_videos(model, keys, of_shard, settings.whole), settings, files, keys["size"])
 
 
-def _listed_items(run: OpenRun, corpus: str, shard: str) -> list[tuple[dict, Item]]:
+def _listed_items(run: OpenRun, corpus: str, shard: str) -> Listed:
     sources = run.config["corpora"][corpus]["sources"]
     return KeptListing(run.path(paths.KEPT_LISTS) / corpus, sources, run.audit.shard_count(corpus)).items(int(shard))
 
@@ -117,7 +126,3 @@ def _shard_files(run: OpenRun, clips: str, shard: str, kinds: Collection[str]) -
     if clips not in run.audit.unstored:
         files["frames"] = run.audit.path(paths.FRAMES, set=clips, shard=shard)
     return files
-
-
-def _decoding_threads(settings: Settings) -> int:
-    return 1 if settings.device == "cpu" else settings.threads  # on a CPU, the networks fill the cores

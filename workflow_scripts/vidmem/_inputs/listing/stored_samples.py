@@ -1,4 +1,4 @@
-"""List the samples that another run has generated, from its folder results/<run>/data/generated-<model>.
+"""List the samples that another run has generated, from its folder results/<run>/work/data/generated-<model>.
 
 They keep their ids and prompts, so the gate can pair their audit with that of a model which generates from the same prompts.
 """

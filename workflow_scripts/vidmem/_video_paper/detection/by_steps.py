@@ -54,7 +54,7 @@ def detection_by_steps(run: Results, model: str, truth: pd.DataFrame) -> pd.Data
     """How well the content and motion magnitude (Equations 7 and 8) find the memorized samples of a model, and how soon.
 
     Args:
-        run: has the files data/generated-<model>/*.guidance.parquet, and the settings models, interval and seed.
+        run: has the files work/data/generated-<model>/*.guidance.parquet, and the settings models, interval and seed.
         model: name of the model.
         truth: clip_id, prompt_id, kind ('content' or 'motion') and memorized, for each sample with a pair score of that kind.
 

@@ -1,7 +1,7 @@
 """One file for the logs of jobs that have succeeded.
 
 Special cases:
-    * Once an audit that loads no model has succeeded, the logs of its jobs are in one file, `logs/jobs.log`.
+    * Once an audit that loads no model has succeeded, the logs of its jobs are in one file, `work/logs/jobs.log`.
 """
 
 from __future__ import annotations

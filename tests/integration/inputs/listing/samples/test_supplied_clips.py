@@ -118,28 +118,27 @@ def test_stray_files_of_a_folder_are_no_prompts_and_named(tmp_path, captions):
 
 
 def test_the_job_that_reads_a_folder_names_its_stray_files(tmp_path, caplog):
-    from types import SimpleNamespace
-
-    from generation.read_generated import read_generated
+    from folder_runs import run_of_windows
+    from vidmem._audit.stages.read import read_samples
+    from vidmem._audit.stages.shard_lists import list_shards
     from vidmem._base.clip_table import clip_table
-    from vidmem._base.shards import save_shards
     from vidmem._base.store import load_table, save_table
+    from vidmem._run import paths
 
     (tmp_path / "made").mkdir()
     for name in (".DS_Store", "notes.txt"):
         (tmp_path / "made" / name).write_bytes(b"x")
     write_video(tmp_path / "made/a cat.mp4")
-    save_table(tmp_path / "0.clips.parquet", clip_table([]))
-    save_shards(tmp_path / "clips.json", {"clips": [str(tmp_path / "0.clips.parquet")]})
-    output = SimpleNamespace(**{name: tmp_path / f"out.{name}" for name in ("frames", "clips", "guidance")})
-    spec = {"kind": "files", "path": str(tmp_path / "made"), "captions": "none", "frames": 2, "size": [16, 16], "fps": 10.0,
-            "fit": "crop", "max_damaged": 0.25}  # fmt: skip
-    read_generated(str(tmp_path / "clips.json"), "closed", spec, 0, 1, output)
-    assert list(load_table(output.clips)["status"]) == ["ok"]
+    run = run_of_windows(tmp_path / "run", tmp_path / "made")
+    save_table(run.path(paths.CLIP_TABLE, set="corpus-training", shard=0), clip_table([]))
+    list_shards(run, "corpus-training", "clips")
+    read_samples(run, "mine", "0", kinds=())
+    assert list(load_table(run.path(paths.CLIP_TABLE, set="generated-mine", shard=0))["status"]) == ["ok"]
     assert "2 files are no clips. They are left out and not counted: .DS_Store, notes.txt" in caplog.text
     (tmp_path / "l.csv").write_text("path,target\nmade/a cat.mp4,cat-1\n")
+    run.config["models"]["mine"]["path"] = str(tmp_path / "l.csv")
     with pytest.raises(VidmemError, match=r"Hint: clip ids are in .*/\*\.clips\.parquet; leave the column empty where unknown"):
-        read_generated(str(tmp_path / "clips.json"), "closed", spec | {"path": str(tmp_path / "l.csv")}, 0, 1, output)
+        read_samples(run, "mine", "0", kinds=())
 
 
 def test_names_do_not_depend_on_the_order_of_a_list(tmp_path):
