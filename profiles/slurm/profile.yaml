@@ -34,13 +34,18 @@ __definitions__:
   - import os, sys
   - flow = next((after for word, after in zip(sys.argv, sys.argv[1:]) if word in ("-s", "--snakefile")), "Snakefile")
   - library = os.path.join(os.path.dirname(os.path.abspath(flow)), "workflow_scripts")
+  - loggers = None
   - |
     if os.path.isdir(library):
         sys.path.insert(0, library)
         from vidmem._config.first_look import check
         check(sys.argv)
+        from snakemake_logger_plugin_vidmem import register
+        loggers = register()
     elif os.path.isfile("workflow/Snakefile") and os.path.isfile("config/config.yaml") and not os.path.getsize("config/config.yaml"):
         sys.exit(
             "Expected the configuration of an audit\nGot the empty file that snakedeploy leaves\nWhere: config/config.yaml\n"
             "Hint: copy vidmem's configs/your-model.yaml and fill it in; `vidmem init config/config.yaml` makes the copy"
         )
+# vidmem's logger plugin, if it lies beside the Snakefile. It shows each answer as soon as it is there.
+logger: ?loggers

@@ -67,6 +67,7 @@ def test_a_source_distribution_gives_the_wheel_of_the_clone(clone, wheels, tmp_p
 def test_the_light_wheel_has_the_same_package_and_needs_no_torch(wheels):
     full, light = wheels["."], wheels["light"]
     assert {"vidmem/_cli/command.py", "vidmem/_report/pages/page/viewer.js", "vidmem/workflow/Snakefile"} <= light.keys()
+    assert "vidmem/workflow/workflow_scripts/snakemake_logger_plugin_vidmem/__init__.py" in light
     assert [name for name in differing(full, light) if name.startswith("vidmem/")] == []
     (metadata,) = [name for name in light if name.endswith(".dist-info/METADATA")]
     for files, has_torch in ((full, True), (light, False)):

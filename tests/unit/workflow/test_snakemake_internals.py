@@ -20,7 +20,7 @@ DOCUMENTED = {
     "workflow": "deployment_settings execution_settings executor_plugin group_settings main_snakefile persistence scheduler",
     "dag": "finished job_dependencies needrun_jobs",
     "scheduler": "executor_error_callback",
-    "original": "input log name output resources",
+    "original": "input log name output resources rule",
 }
 """Object of Snakemake, as the package calls it -> what the interfaces for executor and scheduler plugins promise of it."""
 
@@ -41,6 +41,7 @@ def test_the_rules_use_only_documented_interfaces(root):
 
 def test_no_other_module_imports_snakemake(root):
     others = [path for path in (root / "workflow_scripts").rglob("*.py") if PACKAGE not in path.parents]
+    others.remove(root / "workflow_scripts/snakemake_logger_plugin_vidmem/__init__.py")
     assert [path for path in others if re.search(r"^\s*(import|from) snakemake", path.read_text(), re.M)] == []
 
 

@@ -31,8 +31,8 @@ PLANNED = "as planned"
 
 
 def script_files(scripts: Path) -> list[Path]:
-    """The scripts of all rules. They lie in one folder for each stage of the Snakefile."""
-    return sorted(path for path in scripts.glob("*/*.py") if path.parent.name != "vidmem")
+    """The scripts of all rules. They lie in one folder for each stage of the Snakefile, which is no package."""
+    return sorted(path for path in scripts.glob("*/*.py") if not path.with_name("__init__.py").exists())
 
 
 def script_file(scripts: Path, name: str) -> Path:

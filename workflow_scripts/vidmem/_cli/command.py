@@ -43,6 +43,7 @@ from .._upgrade.verdicts import load_verdict
 from .._workflow.found_gpus import TOLD_GPUS, gpu_line
 from .._workflow.snakemake_internals.patches.brief_output import BRIEF_SNAKEMAKE
 from .._workflow.snakemake_internals.patching import are_switched_off
+from .._workflow.snakemake_internals.terminal import PLUGIN
 from ..errors import VidmemError
 from .arguments import BEFORE_TRAINING, COMMANDS, COPIES_FOUND, WITHOUT_SNAKEMAKE, is_configuration, parse
 from .arguments import CONFIGURATIONS as CONFIGURATIONS
@@ -119,9 +120,11 @@ def _call_snakemake(given: Namespace, call: Sequence[str], folder: RunFolder | N
     if shown:
         print("$", as_typed(["snakemake", *call]), file=stream, flush=True)
     program = ("-m", "snakemake") if shown or are_switched_off() else BRIEF_SNAKEMAKE
-    command = [sys.executable, *program, *call]
+    command = [sys.executable, *program, "--logger", PLUGIN, *call]  # a --logger of the user comes later, and wins
     environment = {"PYTHONUTF8": "1"} if WINDOWS else {}  # Snakemake reads rules and writes logs in the system's encoding
     environment |= os.environ | {BRIEF: "" if shown else "1", VERBOSE: "1" * given.verbose, TOLD_GPUS: "1"}
+    scripts = str(workflow_folder() / "workflow_scripts")  # where Snakemake finds the plugin
+    environment["PYTHONPATH"] = os.pathsep.join(filter(None, [scripts, os.environ.get("PYTHONPATH")]))
     if getattr(given, "model", None):
         environment[TOLD_LOADING] = "1"
     environment |= folder.environment if folder else {}

@@ -21,7 +21,7 @@ from .._base.machine.system import WINDOWS
 from .._workflow.slurm import CANCEL
 
 NOTICE_S = 4.0
-"""Seconds in which Snakemake may end or cancel its jobs itself. Without the patches it leaves the local ones running."""
+"""Seconds in which Snakemake may end or cancel its jobs itself. Without the display it leaves the local ones running."""
 GRACE_S = 12.0
 """Further seconds in which its local jobs may clean up, before they are killed."""
 CLEANUP_S = 300.0

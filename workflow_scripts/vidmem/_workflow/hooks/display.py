@@ -1,4 +1,7 @@
-"""The short display of a run, in place of Snakemake's lines. `--quiet host` on the command line brings these back."""
+"""What a run adds to the terminal through its logger plugin: the answers, and a short display in place of Snakemake's lines.
+
+`--quiet host` on the command line brings these lines back.
+"""
 
 from __future__ import annotations
 
@@ -9,9 +12,7 @@ import sys
 import threading
 import time
 from collections import Counter
-from collections.abc import Mapping
 from functools import partial
-from pathlib import Path
 from types import FrameType
 from typing import TYPE_CHECKING
 
@@ -25,11 +26,16 @@ from ..progress.run_times import RunTimes, kind_of
 from ..run.context import Run
 from ..script_workers import Workers
 from ..snakemake_internals.directives import prefix_commands
-from ..snakemake_internals.patches.progress_display import show_progress
+from ..snakemake_internals.terminal import own_terminal, wait_for_terminal
+from .answer import answer_after, answer_without_jobs
 
 if TYPE_CHECKING:
+    from snakemake_logger_plugin_vidmem import LogHandler
+
     from ..progress.run_display import RunDisplay
 
+_NOTHING_TO_DO = "Nothing to be done"
+"""How Snakemake's message begins. It has no event of its own."""
 _FEW_JOBS = 20
 """So many jobs are done before an estimate of their time would help anybody."""
 
@@ -42,15 +48,22 @@ class Display:
         self._shown: RunDisplay | None = None
         self._estimate: partial[None] | None = None
         self._interrupted = False  # a run on a cluster has no RunDisplay that would know it
+        self._rules: dict[int, str] = {}  # the end of a job is told only by its number
 
     @property
     def is_shown(self) -> bool:
         """Whether the display has replaced Snakemake's lines."""
         return self._shown is not None
 
+    def add_answers(self) -> None:
+        """Show an answer as soon as its job has finished, and again if there is nothing to be done. No hook runs then."""
+        if terminal := own_terminal():
+            terminal.answer_to = self._answer_to
+
     def show(self) -> None:
         """Take over the terminal and its signals."""
-        self._run.patches.apply(show_progress, self._replace_handler)
+        if (terminal := own_terminal()) and terminal.wants_display:
+            terminal.display = self._start_display(terminal)
         self._interrupt_once()
 
     def start_estimate(self, workers: Workers | None) -> None:
@@ -60,6 +73,7 @@ class Display:
 
     def close(self) -> None:
         """Give the terminal back, and print the errors that were held for a page which will not come."""
+        wait_for_terminal()
         if shown := self._shown:
             shown.close()
             if shown.held and shown.failed - self._run.invocation.targets:
@@ -72,13 +86,22 @@ class Display:
         again = "." if BRIEF in os.environ else ": " + as_typed(["snakemake", *sys.argv[1:]])
         return f"\nStopped. What was finished is kept, and long jobs resume next time. Go on with the same command{again}"
 
-    def _replace_handler(self, terminal: logging.StreamHandler, files: Mapping[str, Path]) -> RunDisplay:
-        """The handler that replaces Snakemake's `terminal`. `files` has the file of each rule."""
+    def _answer_to(self, record: logging.LogRecord) -> str:
+        event, about = getattr(record, "event", None), vars(record)
+        if event == "job_info":
+            self._rules[about["jobid"]] = about["rule_name"]
+        elif event == "job_finished":
+            return answer_after(self._run, self._rules.pop(about["job_id"], ""))
+        elif record.getMessage().startswith(_NOTHING_TO_DO):
+            return answer_without_jobs(self._run).removeprefix("\n")
+        return ""
+
+    def _start_display(self, terminal: LogHandler) -> RunDisplay:
         from ..progress.run_display import IGNORE_INTERRUPT, RunDisplay, screen_on
 
         run = self._run
         invocation = run.invocation
-        stages = {name: file.stem for name, file in files.items() if file.suffix == ".smk"}
+        stages = {job.rule_name: job.rule_file.stem for job in run.plan.jobs() if job.rule_file.suffix == ".smk"}
         jobs = Counter(job.rule_name for job in run.plan.jobs() if job.rule_name in stages)
         due = [job for job in run.plan.due() if job.rule_name in stages]
         to_do = Counter(job.rule_name for job in due)

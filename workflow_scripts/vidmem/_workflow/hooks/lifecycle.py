@@ -29,12 +29,12 @@ from ..snakemake_internals.patches.copied_results import date_copied_results
 from ..snakemake_internals.patches.finished_jobs import keep_finished_jobs
 from ..snakemake_internals.patches.folder_lock import replace_folder_lock
 from ..snakemake_internals.patches.input_contents import plan_by_content
-from ..snakemake_internals.patches.logged_answers import log_answers
 from ..snakemake_internals.patches.module_start import start_module
 from ..snakemake_internals.patches.plan_hooks import add_plan_hooks
 from ..snakemake_internals.patches.rerun_triggers import set_rerun_triggers
 from ..snakemake_internals.patches.scheduler_timer import pace_scheduler
-from .answer import answer_after, answer_without_jobs, closing_message, failure_message, outdated_message
+from ..snakemake_internals.terminal import wait_for_terminal
+from .answer import closing_message, failure_message, outdated_message
 from .display import Display
 from .executors import fork_local_jobs, patch_slurm, watch_slurm
 from .job_logs import gather_logs, warn_of_cache
@@ -61,13 +61,14 @@ class Hooks:
         run = self._run
         if run.invocation.is_main_process:
             check_index(run.config["search"])
-            run.patches.apply(log_answers, partial(answer_after, run), partial(answer_without_jobs, run))
+            self._display.add_answers()
             run.patches.apply(add_plan_hooks, self._patch_settings, self._patch_planning)
             warn_of_unchecked_plan(run)
 
     @called_by_snakefile
     def on_start(self) -> None:
         """Lock the results, check that all jobs can run, and only then change a result."""
+        wait_for_terminal()
         self._locks.take()
         remove_gate_result(self._run)
         if self._run.invocation.executor != "touch":  # which runs no job

@@ -87,7 +87,7 @@ class RunDisplay(logging.Handler):
     """Takes the records of Snakemake's logger and shows the run.
 
     Args:
-        before: the handler that wrote Snakemake's lines. Its filter and format are used for errors and warnings.
+        before: the handler of our logger plugin. Its filter and format are used for errors and warnings.
         times: the jobs of the run.
         stages: rule -> stage, of the rules that do some work.
         screen_of: makes the screen.

@@ -7,6 +7,7 @@ for executor and scheduler plugins document most of what is read here. READS lis
 from __future__ import annotations
 
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Any
 
 from .names import Names
@@ -33,6 +34,10 @@ class Job:
     @property
     def rule_name(self) -> str:
         return self.original.name
+
+    @property
+    def rule_file(self) -> Path:
+        return Path(self.original.rule.snakefile)
 
     @property
     def input(self) -> Any:
