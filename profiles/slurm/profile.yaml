@@ -1,8 +1,8 @@
 # snakemake --workflow-profile profiles/slurm
 # Fill in the lines marked "yours"; everything else is the same as on a laptop. What happens when: docs/reference/cluster.md.
 executor: slurm
-# Jobs that wait or run at once. If your site allows fewer, the run submits what fits.
-jobs: 10000
+# Jobs that wait or run at once. A job that Slurm refuses counts as failed.
+jobs: 10000                             # yours, if your site limits submitted jobs: stay below that limit
 # Jobs of one rule that are ready together, and ask for the same, are a job array.
 slurm-array-jobs: all
 # A job that failed, was cancelled, preempted or ran out of memory or time is tried again, each time with more of both.

@@ -17,10 +17,9 @@ pytestmark = pytest.mark.slow
 MANY = """
 import os
 from vidmem._workflow import slurm_states
-from vidmem._workflow.snakemake_internals.patches import slurm_arrays, slurm_limits, slurm_status
+from vidmem._workflow.snakemake_internals.patches import slurm_arrays, slurm_status
 
 slurm_arrays.submit_parts()
-slurm_limits.wait_for_room.change(workflow)
 slurm_status.follow_job_states.change(workflow)
 slurm_states.LOST_AFTER_S = 10
 os.environ["PYTHONPATH"] += f":{os.getcwd()}/in-jobs"
@@ -83,22 +82,25 @@ def start_many(cluster, root, folder, count, *options):
     return Run(cluster, folder, *options, "--config", f"count={count}", PYTHONPATH=str(root / "workflow_scripts"))
 
 
-@pytest.mark.parametrize(("count", "limit", "options"), [(300, -1, ()), (100, -1, ("--jobs", "40")), (200, 80, ())])
+@pytest.mark.parametrize(("count", "limit", "options"), [(300, -1, ()), (100, 45, ("--jobs", "40"))])
 def test_all_ready_jobs_of_a_rule_end(cluster, root, tmp_path, count, limit, options):
     """More than Snakemake hands over in a second, than fit into one array, than may run at once, or than the QOS takes."""
-    (tmp_path / "pause").touch()  # jobs that end as fast as they are submitted would never fill the queue
     with cluster.submit_limit(limit):
         run = start_many(cluster, root, tmp_path, count, *options)
-        if limit > 0:
-            wait_for(lambda: "QOSMaxSubmitJobPerUserLimit" in run.text(), "a full queue", 180)
-        (tmp_path / "pause").unlink()
         assert run.wait() == 0, run.text()[-6000:]
     jobs = run.jobs()
     assert [job["state"] for job in jobs] == ["COMPLETED"] * count
     # At least 40 are ready at once. With a limit, a job may become ready alone: then it is no task of an array.
     assert sum("_" in job["id"] for job in jobs) >= 40
     assert "Trying to restart" not in run.text()
-    assert run.text().count("QOSMaxSubmitJobPerUserLimit") == (limit > 0)
+
+
+def test_a_full_queue_ends_the_run_and_is_named(cluster, root, tmp_path):
+    with cluster.submit_limit(2):
+        run = start_many(cluster, root, tmp_path, 5, "--logger", "vidmem")
+        assert run.wait(120) == 1
+    assert "QOSMaxSubmitJobPerUserLimit" in run.text()
+    assert "--slurm-jobstep-array-execs" not in run.text()
 
 
 def test_a_task_is_tried_again_only_if_slurm_will_not_run_it(cluster, root, tmp_path):

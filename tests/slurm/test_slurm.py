@@ -23,7 +23,6 @@ CLUSTER_THREADS = [
 ]
 """For the local run, because other threads round differently. The node claims eight cores, but a job uses only real ones."""
 SHARDED = (*SMOKE, "--config", "shards=4", "sample_shards=1")
-SUBMIT_LIMIT = 3
 UNEQUAL_SHARDS = """
 import fcntl, os, sys, time
 
@@ -46,15 +45,14 @@ if "--target-jobs" in sys.orig_argv and "slurm-jobstep" not in sys.orig_argv:
 
 @pytest.fixture(scope="module")
 def audited(cluster, project):
-    """The whole smoke audit through Slurm, with fewer places in the queue than shards. One job fails, and one is cancelled."""
+    """The whole smoke audit through Slurm. One job fails, and one is cancelled."""
     folder = project()
     (folder / "in-jobs").mkdir()
     (folder / "in-jobs/sitecustomize.py").write_text(UNEQUAL_SHARDS)
-    with cluster.submit_limit(SUBMIT_LIMIT):
-        run = Run(cluster, folder, *SHARDED, PYTHONPATH=str(folder / "in-jobs"))
-        victim = run.wait_for_job("generate_clips")
-        cluster.ask("scancel", victim["id"])
-        assert run.wait() == 0, run.text()[-6000:]
+    run = Run(cluster, folder, *SHARDED, PYTHONPATH=str(folder / "in-jobs"))
+    victim = run.wait_for_job("generate_clips")
+    cluster.ask("scancel", victim["id"])
+    assert run.wait() == 0, run.text()[-6000:]
     return folder, victim, run.jobs(), run.text()
 
 
@@ -72,7 +70,6 @@ def test_only_the_failed_and_the_cancelled_job_run_again_and_none_is_left(audite
     assert Counter(job["state"] for job in jobs) == {"COMPLETED": len(started), "FAILED": 1, "CANCELLED": 1}
     assert not (folder / "twice-at-once.txt").exists()
     assert printed.count("Trying to restart") == 2
-    assert printed.count("QOSMaxSubmitJobPerUserLimit") == 1
 
 
 def test_accounting_gives_a_report_on_efficiency(audited):

@@ -36,6 +36,8 @@ _ROUTINE = (
 """How the lines begin that Snakemake prints in every run. If the words of a line change, it is shown."""
 _FRAME = re.compile(r'\AWorkflowError[^\n]*:\n(.*?)(\n  File "[^\n]*)+\s*\Z', re.DOTALL)
 """An error of ours, between the lines in which Snakemake says where it was raised. Its own errors name no such place."""
+_ARRAY_COMMANDS = re.compile(r" --wrap=.*--slurm-jobstep-array-execs=.*")
+"""The end of a call of sbatch that Slurm has refused. It may fill 100 kB, and the log file keeps it."""
 _RED, _GREEN, _YELLOW = 31, 32, 33
 
 
@@ -94,6 +96,7 @@ class LogHandler(LogHandlerBase):
         self.stream.flush()
 
     def _show(self, record: logging.LogRecord) -> None:
+        record.msg = _ARRAY_COMMANDS.sub(" ...", record.msg)
         if self._is_brief:
             record.msg = _FRAME.sub(r"\1", record.msg)
             if record.msg.startswith(_ROUTINE):

@@ -10,8 +10,6 @@ Special cases:
       plugin.
     * `--jobs` and `--resources gpu=N` split a rule's shards into arrays that run one after another. For many small jobs, limit
       the running tasks with a QOS instead.
-    * Jobs that a limit on submissions keeps out are offered again every 40 seconds, which uses no retry. A job fails if your
-      own limit refuses it for five minutes while you have no job in the queue. Check `slurm_account` then.
     * `VIDMEM_CONTROLLER_PATIENCE_S` sets how many seconds the run waits for a controller that does not answer. Ending the run
       can then take a quarter of an hour.
     * If a restarted controller drains a node with "Duplicate jobid", run `scontrol update NodeName=... State=RESUME`.
@@ -47,14 +45,6 @@ def ask_slurm(command: Sequence[str], timeout_s: float = 60, expected: str = "an
     except (subprocess.SubprocessError, OSError) as error:
         heard = error.stderr.strip() if isinstance(error, subprocess.CalledProcessError) else ""
         raise VidmemError(expected, heard or str(error), command[0], hint) from error
-
-
-def has_no_jobs() -> bool:
-    """Whether the controller answers that the user has no job that waits or runs."""
-    try:
-        return not ask_slurm(["squeue", "--me", "--all", "--noheader", "--format=%i"]).strip()
-    except VidmemError:
-        return False
 
 
 def ping_controller(timeout_s: float = 60) -> str:
