@@ -3,8 +3,6 @@
 executor: slurm
 # Jobs that wait or run at once. A job that Slurm refuses counts as failed.
 jobs: 10000                             # yours, if your site limits submitted jobs: stay below that limit
-# Jobs of one rule that are ready together, and ask for the same, are a job array.
-slurm-array-jobs: all
 # A job that failed, was cancelled, preempted or ran out of memory or time is tried again, each time with more of both.
 retries: 2
 rerun-incomplete: true
@@ -32,6 +30,7 @@ default-resources:
 __use_yte__: true
 __definitions__:
   - import os, sys
+  - from importlib.metadata import version
   - flow = next((after for word, after in zip(sys.argv, sys.argv[1:]) if word in ("-s", "--snakefile")), "Snakefile")
   - library = os.path.join(os.path.dirname(os.path.abspath(flow)), "workflow_scripts")
   - loggers = None
@@ -47,5 +46,7 @@ __definitions__:
             "Expected the configuration of an audit\nGot the empty file that snakedeploy leaves\nWhere: config/config.yaml\n"
             "Hint: copy vidmem's configs/your-model.yaml and fill it in; `vidmem init config/config.yaml` makes the copy"
         )
+# Jobs of one rule that are ready together, and ask for the same, are a job array. That needs the tested version of the plugin.
+slurm-array-jobs: ?"all" if version("snakemake-executor-plugin-slurm").startswith("2.8.") else None
 # vidmem's logger plugin, if it lies beside the Snakefile. It shows each answer as soon as it is there.
 logger: ?loggers

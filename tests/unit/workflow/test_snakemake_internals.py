@@ -64,6 +64,7 @@ def test_the_tested_versions_are_those_of_the_lock_and_the_manual(root):
     for package, version in versions.TESTED.items():
         assert f"\n{package}=={version}." in (root / "requirements.txt").read_text()
         assert f"| `{package}` | {version} |" in (root / "docs/reference/patches.md").read_text()
+    assert f'"{versions.TESTED[versions.SLURM_PLUGIN]}."' in (root / "profiles/slurm/profile.yaml").read_text()
 
 
 @pytest.mark.parametrize(

@@ -14,7 +14,7 @@ from ..slurm import watch_controller
 from ..snakemake_internals.directives import refusal
 from ..snakemake_internals.invocation import Invocation
 from ..snakemake_internals.patches.forked_scripts import fork_scripts
-from ..snakemake_internals.patches.slurm_arrays import submit_job_arrays, submit_single_jobs
+from ..snakemake_internals.patches.slurm_arrays import submit_job_arrays
 from ..snakemake_internals.patches.slurm_cancel import cancel_at_once
 from ..snakemake_internals.patches.slurm_gpu_models import allow_gpu_models
 from ..snakemake_internals.patches.slurm_status import follow_job_states
@@ -40,8 +40,8 @@ def patch_slurm(run: Run) -> None:
     if run.invocation.executor == "slurm":
         run.patches.apply(allow_gpu_models)
         run.patches.apply(cancel_at_once)
-        if not (run.patches.apply(follow_job_states) and run.patches.apply(submit_job_arrays)):
-            run.patches.apply(submit_single_jobs)
+        run.patches.apply(follow_job_states)
+        run.patches.apply(submit_job_arrays)
 
 
 def watch_slurm(invocation: Invocation) -> None:

@@ -180,6 +180,7 @@ class Hooks:
     def _on_start_of_module(self) -> None:
         """The part of `on_start` that protects stored results, and without which no job can run on a cluster."""
         if self._run.invocation.executor != "touch":
+            check_job_arrays(self._run)
             check_costly_results(self._run)
             self._begin()
             record_plan(self._run)

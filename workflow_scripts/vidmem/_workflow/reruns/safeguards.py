@@ -34,6 +34,7 @@ from ..snakemake_internals.patches.input_contents import plan_by_content
 from ..snakemake_internals.patches.plan_hooks import add_plan_hooks
 from ..snakemake_internals.patches.rerun_triggers import set_rerun_triggers
 from ..snakemake_internals.patches.slurm_arrays import submit_job_arrays
+from ..snakemake_internals.patches.slurm_status import follow_job_states
 from ..snakemake_internals.patching import Patch, how_to_turn_on
 from ..snakemake_internals.plan import Job, Plan
 from ..snakemake_internals.versions import SNAKEMAKE, is_tested
@@ -67,8 +68,9 @@ def warn_of_unchecked_plan(run: Run) -> None:
 
 
 def check_job_arrays(run: Run) -> None:
-    """Stop a run that would submit job arrays without their patch. It could wait for ever, or lose the outputs of tasks."""
-    if run.invocation.array_rules & {"all", *run.plan.due_rules()} and not _plans_with(run, submit_job_arrays):
+    """Stop a run that would submit job arrays without their patches. It could wait for ever, or lose the outputs of tasks."""
+    has_arrays = run.invocation.executor == "slurm" and run.invocation.array_rules & {"all", *run.plan.due_rules()}
+    if has_arrays and not _plans_with(run, submit_job_arrays, follow_job_states):
         hint = "add --slurm-array-jobs none, which submits the jobs one by one"
         error = VidmemError("no job arrays while their patch is off", "some", "slurm-array-jobs in the profile", hint)
         raise refusal("The jobs cannot be submitted.", error)

@@ -23,24 +23,16 @@ LONGEST = 120_000
 
 @patch(
     uses={
-        "snakemake.workflow:Workflow": ["executor_settings"],
         "snakemake_executor_plugin_slurm": ["pending_jobs_for_rule(dag, rule_name)"],
         "snakemake_executor_plugin_slurm:Executor": ["format_job_exec(self, job)", "max_array_size", "run_jobs(self, jobs)"],
-        "snakemake_executor_plugin_slurm:ExecutorSettings": ["array_jobs"],
     },
-    without="Jobs are submitted one by one.",
+    without="Jobs must be submitted one by one.",
     package=SLURM_PLUGIN,
     tested_only=True,  # no signature shows how the plugin packs the commands of an array
 )
 def submit_job_arrays(workflow: Any) -> None:
-    """Submit the jobs that are ready as arrays, also those of rules that an earlier profile does not name."""
+    """Submit the jobs that are ready as arrays."""
     submit_parts()
-
-
-@patch(uses={"snakemake.workflow:Workflow": ["executor_settings"]}, without="Add --slurm-array-jobs none.")
-def submit_single_jobs(workflow: Any) -> None:
-    """Ignore the job arrays of the profile. They are not safe without submit_job_arrays."""
-    workflow.executor_settings.array_jobs = None
 
 
 def submit_parts() -> None:
