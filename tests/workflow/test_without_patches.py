@@ -91,6 +91,23 @@ def test_a_workflow_that_uses_the_audit_as_a_module_is_warned(finished, run):
     assert UNCHECKED not in run(finished, *call).text
 
 
+@pytest.mark.parametrize("prefix", ["", "vidmem_"])
+def test_without_our_profile_a_newer_script_stops_the_run_before_costly_work(project, run, prefix):
+    folder = project()
+    module = 'module vidmem:\n    snakefile: "Snakefile"\n    config: config\nuse rule * from vidmem as vidmem_*\n'
+    (folder / "outer.smk").write_text(module)
+    call = ("--workflow-profile", "none", "--snakefile", "outer.smk" if prefix else "Snakefile", *CALL)
+    target = ("--", "results/smoke/data/corpus-tiny/0.clips.parquet")
+    run(folder, *call, *target)
+    before = dates_of_data(folder)
+    next(folder.glob("workflow_scripts/*/read_corpus.py")).touch()
+    ended = run(folder, *call, *target, check=False)
+    assert (ended.returncode, REPEATS in ended.text, f"repeats {prefix}read_corpus (1)" in ended.text) == (1, True, True)
+    advice = re.search(r"add (--rerun-triggers [\w ]+)", ended.text)[1].split()
+    assert "Nothing to be done" in run(folder, *call, *advice, *target).text
+    assert dates_of_data(folder) == before
+
+
 def test_copied_results_of_other_settings_are_not_taken_for_the_answer(finished, run):
     """Snakemake alone has no record of them, and would find nothing to be done."""
     shutil.rmtree(finished / ".snakemake")

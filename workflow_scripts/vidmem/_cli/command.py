@@ -29,7 +29,7 @@ from .._base.json_objects import section
 from .._base.levels import SIDE_AXES, SIDE_OPTIONS, option_text
 from .._base.machine.faults import MachineError
 from .._base.machine.system import WINDOWS, as_typed, relative
-from .._config.executor import gpu_limit, submits_jobs
+from .._config.executor import gpu_limit, submits_jobs, trigger_options
 from .._config.first_look import BRIEF, TOLD_LOADING, VERBOSE, is_of_folders
 from .._config.strict_yaml import read_strictly
 from .._inputs.datasets.items.guesses import save_guesses
@@ -120,7 +120,14 @@ def _call_snakemake(given: Namespace, call: Sequence[str], folder: RunFolder | N
     if shown:
         print("$", as_typed(["snakemake", *call]), file=stream, flush=True)
     program = ("-m", "snakemake") if shown or are_switched_off() else BRIEF_SNAKEMAKE
-    command = [sys.executable, *program, "--logger", PLUGIN, *call]  # a --logger of the user comes later, and wins
+    command = [
+        sys.executable,
+        *program,
+        "--logger",
+        PLUGIN,
+        *trigger_options(call),
+        *call,
+    ]  # the user's options come later, and win
     environment = {"PYTHONUTF8": "1"} if WINDOWS else {}  # Snakemake reads rules and writes logs in the system's encoding
     environment |= os.environ | {BRIEF: "" if shown else "1", VERBOSE: "1" * given.verbose, TOLD_GPUS: "1"}
     scripts = str(workflow_folder() / "workflow_scripts")  # where Snakemake finds the plugin

@@ -13,6 +13,8 @@ from platformdirs import site_config_dir, user_config_dir
 from .._base.code_location import workflow_folder
 
 LOCAL_EXECUTORS = ("local", "dryrun", "touch")
+RERUN_TRIGGERS = ("input", "mtime", "params")
+"""Those of the shipped profiles; profiles/default says why."""
 _EXECUTOR = re.compile(r"^executor: *[\"']?([\w-]+)", re.MULTILINE)
 """A profile is a template, which only Snakemake should evaluate."""
 _DEPLOYING = re.compile(
@@ -55,6 +57,16 @@ def deploys_software(words: Sequence[str]) -> bool:
     """
     flags = (word for word in words if word.startswith("--"))
     return any(map(_DEPLOYING.search, (*flags, *_profiles(_options(words)))))
+
+
+def trigger_options(words: Sequence[str]) -> list[str]:
+    """The option for our rerun triggers, unless one of the profiles that some options of Snakemake select states any.
+
+    >>> trigger_options(["--cores", "4"]), trigger_options(["--workflow-profile", "none"])
+    ([], ['--rerun-triggers', 'input', 'mtime', 'params'])
+    """
+    is_stated = any(re.search(r"^rerun-triggers:", text, re.MULTILINE) for text in _profiles(_options(words)))
+    return [] if is_stated else ["--rerun-triggers", *RERUN_TRIGGERS]
 
 
 def gpu_limit(words: Sequence[str]) -> int | None:

@@ -20,7 +20,7 @@ from ..checks.settings import check_index, check_name_pattern, check_sources, ch
 from ..reruns.contents import InputContents
 from ..reruns.costly_results import check_costly_results, note_costly_jobs
 from ..reruns.finished import has_other_parameters
-from ..reruns.safeguards import check_job_arrays, check_plan, sees_outdated_results, warn_of_unchecked_plan
+from ..reruns.safeguards import check_job_arrays, check_plan, check_triggers, sees_outdated_results, warn_of_unchecked_plan
 from ..reruns.stored_results import check_kept_results, prepare_results, record_plan
 from ..run.context import Run
 from ..run.outcome import check_outcome, exit_with_answer, remove_gate_result, why_verdict_is_empty
@@ -31,7 +31,6 @@ from ..snakemake_internals.patches.folder_lock import replace_folder_lock
 from ..snakemake_internals.patches.input_contents import plan_by_content
 from ..snakemake_internals.patches.module_start import start_module
 from ..snakemake_internals.patches.plan_hooks import add_plan_hooks
-from ..snakemake_internals.patches.rerun_triggers import set_rerun_triggers
 from ..snakemake_internals.patches.scheduler_timer import pace_scheduler
 from ..snakemake_internals.terminal import wait_for_terminal
 from .answer import closing_message, failure_message, outdated_message
@@ -125,6 +124,7 @@ class Hooks:
         check_needs(run)
         check_sources(run)
         check_job_arrays(run)
+        check_triggers(run)
         check_plan(run, self._contents)
         check_kept_results(run)
         check_costly_results(run)
@@ -160,9 +160,8 @@ class Hooks:
         self._display.close()
 
     def _patch_settings(self) -> None:
-        """Put the command line and the profile in order. Only now is a dry run known as one."""
+        """Apply the patches that depend on the executor. Only now is a dry run known as one."""
         run = self._run
-        run.patches.apply(set_rerun_triggers)
         if run.is_module:
             run.patches.apply(start_module, self._on_start_of_module)
         patch_slurm(run)
@@ -181,6 +180,7 @@ class Hooks:
         """The part of `on_start` that protects stored results, and without which no job can run on a cluster."""
         if self._run.invocation.executor != "touch":
             check_job_arrays(self._run)
+            check_triggers(self._run)
             check_costly_results(self._run)
             self._begin()
             record_plan(self._run)

@@ -1,4 +1,4 @@
-"""What protects a run whose patches are off, or whose version of Snakemake was not tested.
+"""What protects a run whose patches are off, whose version of Snakemake was not tested, or which lacks our profile.
 
 Snakemake alone may keep a result that is out of date, or repeat one that holds. The hook `onstart` cannot change the plan.
 So it stops the run before any result is touched, and says how to go on.
@@ -24,7 +24,9 @@ from collections.abc import Collection, Iterable
 
 from ..._base.file_dates import LONG_AGO_S
 from ..._base.machine.system import as_typed
+from ..._config.executor import RERUN_TRIGGERS
 from ...errors import VidmemError
+from ..estimate.dry_run import own_name
 from ..run.context import Run
 from ..run.rule_groups import READING
 from ..snakemake_internals.directives import refusal
@@ -32,7 +34,6 @@ from ..snakemake_internals.patches.copied_results import date_copied_results
 from ..snakemake_internals.patches.finished_jobs import keep_finished_jobs
 from ..snakemake_internals.patches.input_contents import plan_by_content
 from ..snakemake_internals.patches.plan_hooks import add_plan_hooks
-from ..snakemake_internals.patches.rerun_triggers import set_rerun_triggers
 from ..snakemake_internals.patches.slurm_arrays import submit_job_arrays
 from ..snakemake_internals.patches.slurm_status import follow_job_states
 from ..snakemake_internals.patching import Patch, how_to_turn_on
@@ -42,7 +43,7 @@ from .contents import Comparison, InputContents
 from .finished import has_other_parameters, made_files
 
 _REPEAT = "VIDMEM_REPEAT"
-_PLANNING_PATCHES = (keep_finished_jobs, plan_by_content, date_copied_results, set_rerun_triggers)
+_PLANNING_PATCHES = (keep_finished_jobs, plan_by_content, date_copied_results)
 
 
 def sees_outdated_results(run: Run) -> bool:
@@ -76,6 +77,18 @@ def check_job_arrays(run: Run) -> None:
         raise refusal("The jobs cannot be submitted.", error)
 
 
+def check_triggers(run: Run) -> None:
+    """Stop a run that would repeat costly work because Snakemake's default triggers react to a script's date or a package."""
+    if not run.invocation.has_default_triggers or run.invocation.forces_all or os.environ.get(_REPEAT) == "yes":
+        return
+    ours = [job for job in run.plan.due() if any(path.startswith(f"{run.audit.root}/") for path in made_files(job))]
+    if any(map(run.plan.has_new_code, ours)) and (repeated := [job for job in ours if _is_costly(run, job)]):
+        hint = f"add --rerun-triggers {' '.join(RERUN_TRIGGERS)}, or state that in your profile; vidmem tracks its code itself"
+        got = f"a plan that repeats {_counted(repeated)}"
+        error = VidmemError("that a newer script or package repeats no finished job", got, run.audit.root, hint)
+        raise refusal("Snakemake would repeat costly work. No result has been changed.", error)
+
+
 def check_plan(run: Run, contents: InputContents) -> None:
     """Stop a run that would keep outdated results or repeat costly ones. With an untested version, a patch may be idle."""
     if is_tested(SNAKEMAKE) and _plans_with(run, *_PLANNING_PATCHES):
@@ -90,8 +103,7 @@ def check_plan(run: Run, contents: InputContents) -> None:
         raise refusal("Snakemake would keep results that are out of date.", error)
     if run.invocation.forces_all or os.environ.get(_REPEAT) == "yes":
         return
-    costly = {name for name in (*run.recipes, *READING) if not name.startswith("list_")}
-    if repeated := [job for job in due - _necessary(run, outdated, comparison) if job.rule_name in costly]:
+    if repeated := [job for job in due - _necessary(run, outdated, comparison) if _is_costly(run, job)]:
         hint = f"to keep their results, {how_to_turn_on()}; to compute them again, set {_REPEAT}=yes"
         got = f"a plan that repeats {_counted(repeated)}"
         error = VidmemError("that finished jobs are kept while their settings stay", got, root, hint)
@@ -101,6 +113,11 @@ def check_plan(run: Run, contents: InputContents) -> None:
 def _plans_with(run: Run, *wanted: Patch) -> bool:
     """Whether all of these patches are on, and the hooks that apply them."""
     return all(map(run.patches.is_on, (add_plan_hooks, *wanted)))
+
+
+def _is_costly(run: Run, job: Job) -> bool:
+    name = own_name(job.rule_name)
+    return name in (*run.recipes, *READING) and not name.startswith("list_")
 
 
 def _is_outdated(run: Run, job: Job, comparison: Comparison) -> bool:

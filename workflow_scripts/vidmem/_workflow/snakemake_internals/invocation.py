@@ -125,6 +125,11 @@ class Invocation:
         return any(trigger.name == "PARAMS" for trigger in self._workflow.dag_settings.rerun_triggers)
 
     @property
+    def has_default_triggers(self) -> bool:
+        """Whether both `code` and `software-env` are among the rerun triggers, as they are unless somebody chooses."""
+        return {"CODE", "SOFTWARE_ENV"} <= {trigger.name for trigger in self._workflow.dag_settings.rerun_triggers}
+
+    @property
     def locks(self) -> bool:
         """False with --nolock."""
         return self._workflow.execution_settings.lock

@@ -15,8 +15,9 @@ from .versions import require
 
 READS: Names = {
     "snakemake.workflow:Workflow": ["async_run(self, coro)", "dag"],
-    "snakemake.dag:DAG": ["jobs"],
+    "snakemake.dag:DAG": ["jobs", "reason(self, job)"],
     "snakemake.jobs:Job": ["params", "wildcards"],
+    "snakemake.jobs:Reason": ["code_changed", "software_stack_changed"],
     "snakemake.persistence:PersistenceBase": ["async incomplete(self, job)", "params(...)", "params_changed(...)"],
 }
 
@@ -86,6 +87,11 @@ class Plan:
     def has_run(self, job: Job) -> bool:
         """Whether this run has finished a job."""
         return self._workflow.dag.finished(job.original)
+
+    def has_new_code(self, job: Job) -> bool:
+        """Whether the rerun trigger `code` or `software-env` is among the reasons for which a job is due."""
+        reason = self._workflow.dag.reason(job.original)
+        return bool(reason.code_changed or reason.software_stack_changed)
 
     def is_incomplete(self, job: Job) -> bool:
         """Whether a job has outputs from a run that was killed before it had recorded the job's end."""
