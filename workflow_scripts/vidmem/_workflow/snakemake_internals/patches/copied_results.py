@@ -1,4 +1,7 @@
-"""Results that were copied without their dates all get one date. Otherwise the order of the copy decides what is repeated."""
+"""Results that were copied without their dates all get one date. Otherwise the order of the copy decides what is repeated.
+
+Snakemake's --touch is no substitute, because it makes outdated results pass for current ones, too.
+"""
 
 from __future__ import annotations
 

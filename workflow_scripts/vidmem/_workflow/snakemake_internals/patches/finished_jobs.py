@@ -45,6 +45,9 @@ def keep_finished_jobs(workflow: Any, has_changed: Callable[[Job], bool]) -> Non
     without="Results that were taken over are examined again at every start.",
 )
 def record_finished_jobs(workflow: Any, jobs: Iterable[Job]) -> None:
-    """Write Snakemake's records of jobs as if they had just run."""
+    """Write Snakemake's records of jobs as if they had just run.
+
+    Snakemake's --touch would also record the jobs whose results no longer hold.
+    """
     for job in jobs:
         workflow.async_run(workflow.persistence.finished(job.original))

@@ -1,6 +1,7 @@
 """A killed run goes on without --unlock, because vidmem's locks take the place of Snakemake's lock for vidmem's files.
 
 Snakemake's lock outlives a killed run. It is kept for the files of other workflows, which may use this one as a module.
+The option --nolock would leave those unprotected, and no hook tells of --unlock.
 Without this patch a run holds both kinds of lock; see _workflow/hooks/locks.py.
 """
 

@@ -1,6 +1,6 @@
 """The scripts of a local run start as forks of one process that has the libraries loaded.
 
-_workflow/script_forks.py has that process.
+_workflow/script_forks.py has that process. No option changes how Snakemake starts a script.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """A workflow that uses the audit as a module records what the audit's jobs on a cluster read.
 
-Snakemake runs only the hook `onstart` of the main Snakefile.
+Snakemake runs only the hook `onstart` of the main Snakefile, and no option changes that.
 """
 
 from __future__ import annotations

@@ -2,7 +2,7 @@
 
 The scheduler starts a timer whenever it wakes, and each timer wakes it again. So every finished job adds a pass a second for
 as long as other jobs wait. Each pass asks for the size of all their inputs.
-A longer span in --max-jobs-per-timespan would slow the timers, too, but it also changes how submissions are throttled.
+No value of --max-jobs-per-timespan turns the timers off. A longer span slows them, but the run waits for the last one to end.
 """
 
 from __future__ import annotations

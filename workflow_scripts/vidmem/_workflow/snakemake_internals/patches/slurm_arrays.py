@@ -4,6 +4,7 @@ The executor forgets the jobs of a rule that it is handed while more of them are
 for ever. That happens with any limit: on jobs a second, on jobs at once, on GPUs. So each part becomes an array of its own.
 A large part becomes several arrays, each numbered from 1. The executor alone would number the next array on, past Slurm's
 largest index. It would also lose the commands of an array if they are longer than one argument of a program may be.
+No option keeps the executor from forgetting jobs.
 """
 
 from __future__ import annotations

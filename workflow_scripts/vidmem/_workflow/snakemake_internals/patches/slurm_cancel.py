@@ -2,6 +2,7 @@
 
 The executor alone cancels only the jobs on its list. That list is empty while it asks for their status, and lacks the jobs
 that wait for sbatch, which it still submits. It then waits for its next status check, which is up to three minutes away.
+No option changes how it cancels.
 """
 
 from __future__ import annotations

@@ -1,4 +1,7 @@
-"""GPU models with a hyphen in their name, such as a100-80gb, can be asked for."""
+"""GPU models with a hyphen in their name, such as a100-80gb, can be asked for.
+
+The plugin refuses such a name in the resource `gres`, too, and it allows neither --gres nor --gpus in `slurm_extra`.
+"""
 
 from __future__ import annotations
 
