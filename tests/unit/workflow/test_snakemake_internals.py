@@ -42,7 +42,8 @@ def test_the_rules_use_only_documented_interfaces(root):
 def test_no_other_module_imports_snakemake(root):
     others = [path for path in (root / "workflow_scripts").rglob("*.py") if PACKAGE not in path.parents]
     others.remove(root / "workflow_scripts/snakemake_logger_plugin_vidmem/__init__.py")
-    assert [path for path in others if re.search(r"^\s*(import|from) snakemake", path.read_text(), re.M)] == []
+    imports = re.compile(r"^\s*(import|from) snakemake(?!_logger_plugin_vidmem)", re.M)
+    assert [path for path in others if imports.search(path.read_text())] == []
 
 
 @pytest.mark.parametrize("module", [invocation, plan, *MODULES], ids=lambda module: module.__name__.rpartition(".")[2])

@@ -29,6 +29,7 @@ from ...errors import VidmemError
 from ..estimate.dry_run import own_name
 from ..run.context import Run
 from ..run.rule_groups import READING
+from ..sizing.table import cost_table
 from ..snakemake_internals.directives import refusal
 from ..snakemake_internals.patches.copied_results import date_copied_results
 from ..snakemake_internals.patches.finished_jobs import keep_finished_jobs
@@ -70,7 +71,7 @@ def warn_of_unchecked_plan(run: Run) -> None:
 
 def check_job_arrays(run: Run) -> None:
     """Stop a run that would submit job arrays without their patches. It could wait for ever, or lose the outputs of tasks."""
-    has_arrays = run.invocation.executor == "slurm" and run.invocation.array_rules & {"all", *run.plan.due_rules()}
+    has_arrays = run.invocation.array_rules & {"all", *run.plan.due_rules()}
     if has_arrays and not _plans_with(run, submit_job_arrays, follow_job_states):
         hint = "add --slurm-array-jobs none, which submits the jobs one by one"
         error = VidmemError("no job arrays while their patch is off", "some", "slurm-array-jobs in the profile", hint)
@@ -81,7 +82,7 @@ def check_triggers(run: Run) -> None:
     """Stop a run that would repeat costly work because Snakemake's default triggers react to a script's date or a package."""
     if not run.invocation.has_default_triggers or run.invocation.forces_all or os.environ.get(_REPEAT) == "yes":
         return
-    ours = [job for job in run.plan.due() if any(path.startswith(f"{run.audit.root}/") for path in made_files(job))]
+    ours = [job for job in run.plan.due() if own_name(job.rule_name) in cost_table()["rules"] and made_files(job)]
     if any(map(run.plan.has_new_code, ours)) and (repeated := [job for job in ours if _is_costly(run, job)]):
         hint = f"add --rerun-triggers {' '.join(RERUN_TRIGGERS)}, or state that in your profile; vidmem tracks its code itself"
         got = f"a plan that repeats {_counted(repeated)}"
