@@ -154,7 +154,7 @@ def imported_packages(scripts: Path) -> set[str]:
     """
     files = [*script_files(scripts), *library_of(scripts).glob("**/*.py")]
     named = {name for path in files for name in packages_named_in(path)}
-    return named - {"vidmem"} - set(sys.stdlib_module_names)
+    return named - {"vidmem", "snakemake_logger_plugin_vidmem"} - set(sys.stdlib_module_names)
 
 
 def packages_named_in(path: Path) -> set[str]:
