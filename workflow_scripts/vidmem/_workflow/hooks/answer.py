@@ -130,7 +130,7 @@ def _audit_message(run: Run) -> str:
         "",
         f"The audit '{audit.run}' " + (f"has nothing to compare. {why}" if why else f"is complete{but}."),
         *([f"  paper    {root}/paper/      (the papers' tables and figures)"] if default_paper_files(run) else []),
-        f"  tables   {root}/tables/     (CSV, Markdown, LaTeX)",
+        f"  tables   {root}/tables/     (CSV; the target `tables` adds Markdown and LaTeX)",
         f"  matches  {root}/tables/matches.csv  (where each sample matches: files and seconds)",
         f"  figures  {root}/figures/    (PNG, SVG, PDF)",
         f"  prompts  {root}/prompts/    (captions by how prone they are to trigger memorization: Parquet and a card)",

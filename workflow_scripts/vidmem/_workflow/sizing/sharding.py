@@ -7,8 +7,8 @@ Special cases:
       The key `sample_shards` replaces that number.
     * The motion of a large corpus of whole videos is scanned in *slices*, and its captions are curated in *blocks*. The keys
       `slices` and `curation.blocks` replace their numbers.
-    * A run keeps these numbers in `results/<run>/work/sharding.json`. Another `fraction` of a source may give it more shards. A line
-      says if stated or stored shards leave GPUs idle.
+    * A run keeps these numbers in `results/<run>/work/sharding.json`. Another `fraction` of a source may give it more shards.
+      A line says if stated or stored shards leave GPUs idle.
     * While a source is missing, `estimate.clips` and `estimate.video_s` stand in for its size.
 """
 
