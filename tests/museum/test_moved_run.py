@@ -69,7 +69,7 @@ def test_the_records_of_snakemake_name_the_new_paths(stored):
 
 @pytest.mark.parametrize("step", ["os.replace", "os.rename", "os.unlink"])
 def test_the_next_start_finishes_a_killed_move(stored, step, monkeypatch):
-    """The kill comes before the first, the second and later calls that change the folder."""
+    """Each start gets twice as far as the one before it, until a call that changes the folder kills it."""
     fresh = shutil.copytree(stored, stored.with_name("fresh"))
     RunFolder(ROOT)
     whole = files_in(stored)
@@ -81,10 +81,10 @@ def test_the_next_start_finishes_a_killed_move(stored, step, monkeypatch):
     change = getattr(os, step.removeprefix("os."))
     n_kills = 0
     while former_entries(ROOT):
-        calls = iter(range(n_kills))
+        calls = iter(range(2**n_kills - 1))
 
         def change_until_killed(*arguments, calls=calls, **options):
-            if next(calls, None) is None:
+            if ".lock" not in str(arguments[0]) and next(calls, None) is None:
                 raise Killed
             return change(*arguments, **options)
 

@@ -184,7 +184,7 @@ def test_what_is_wrong_is_found(tmp_path, files, up, round_about):
     assert (upward(arrows), circles(arrows)) == (up, round_about)
 
 
-def test_only_families_and_listings_are_imported_by_name(root):
+def test_only_families_listings_and_exhibits_are_imported_by_name(root):
     """An import by name is no arrow that is seen above."""
     library = root / "workflow_scripts/vidmem"
     named = {name for name, path in modules_of(library).items() if "import_module" in path.read_text(encoding="utf-8")}
@@ -193,6 +193,7 @@ def test_only_families_and_listings_are_imported_by_name(root):
         "_inputs/datasets/listing_calls",
         "_models/families/records",
         "_models/pipeline_classes",
+        "_report/stages/exhibits",
         "_upgrade/models",
     }
 

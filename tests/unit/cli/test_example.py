@@ -33,7 +33,7 @@ def installed(clone, monkeypatch):
 
 
 def store_run(model, root="results/default"):
-    Path(root, "models").mkdir(parents=True)
+    Path(root, "work/models").mkdir(parents=True)
     Path(root, "work/models/reference-text.json").write_text(json.dumps({"path": str(model)}))
     Path(root, "verdict.json").write_text("{}")
 

@@ -53,7 +53,7 @@ def test_a_new_or_an_empty_folder_is_taken_and_opening_writes_nothing():
     put(ROOT / ".gitkeep")
     RunFolder(ROOT).note({})
     put(ROOT / "report.html")
-    assert RunFolder(ROOT).record() == {"format": 1}
+    assert RunFolder(ROOT).record() == {"format": 2}
 
 
 def test_a_file_a_dead_link_and_the_folder_of_the_weights_are_refused():

@@ -8,6 +8,7 @@ from guidance_cases import guidance_table
 from vidmem._audit.decide.results import Results
 from vidmem._base.step_times import StepTimes, save_times, times_file
 from vidmem._base.store import save_table
+from vidmem._run import paths
 from vidmem._video_paper.detection.by_steps import detection_by_steps
 
 KINDS = ("content", "motion")
@@ -115,6 +116,6 @@ def test_seconds_are_the_median_on_the_most_used_device(tmp_path):
 
     starts = [(1, "H100"), (2, "H100"), (30, "H100"), (50, "A100")]
     times = {clip_id(sample): StepTimes([start, start + 1, start + 2], gpu) for sample, (start, gpu) in enumerate(starts)}
-    save_times(times_file(run.files("*")[0]), times)
+    save_times(times_file(run.files(paths.GUIDANCE)[0]), times)
     timed = detection_by_steps(run, "m", truth)
     assert timed[["seconds", "device", "reason"]].to_numpy().tolist() == [[2, "H100", ""], [4, "H100", ""]] * 2

@@ -5,6 +5,7 @@ import re
 import pytest
 import yaml
 
+from vidmem._run import paths
 from vidmem._workflow.sizing.table import cost_table, costs_of
 from vidmem._workflow.slurm import held_jobs, ping_controller, watch_controller
 
@@ -21,7 +22,9 @@ def rules(root):
 
 
 def outputs(text):
-    return text.split("    output:")[1].split("    log:")[0] if "    output:" in text else ""
+    """The outputs of a rule, with their paths spelled out."""
+    stated = text.split("    output:")[1].split("    log:")[0] if "    output:" in text else ""
+    return re.sub(r"paths\.([A-Z_]+)", lambda found: getattr(paths, found[1]).name, stated)
 
 
 def test_jobs_of_a_part_state_how_many_there_are(rules):

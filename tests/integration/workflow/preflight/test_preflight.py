@@ -82,7 +82,7 @@ def makeable(config) -> set[str]:
     found = {f"{run}/work/models/{name}.json" for name in models}
     found |= {f"{model['path']}/model_index.json" for model in models.values() if "checkpoint" in model}
     sources = [(name, source) for name, corpus in config["corpora"].items() for source in corpus["sources"]]
-    return found | {f"{run}/corpora/{name}.{source['name']}.json" for name, source in sources if source["repository"]}
+    return found | {f"{run}/work/corpora/{name}.{source['name']}.json" for name, source in sources if source["repository"]}
 
 
 def is_remedy(remedy: str, config) -> bool:

@@ -10,6 +10,7 @@ from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._base.reasons import Reason
 from vidmem._inputs.datasets.items.roles import SIDE_FILES
 from vidmem._report.corpus_counts import CorpusCounts
+from vidmem._run import paths
 
 
 def shards_of(split):
@@ -31,7 +32,7 @@ def test_the_baseline_has_only_items(monkeypatch):
     run = SimpleNamespace(
         clip_shards=lambda _: shards,
         scores=lambda _: shards.held_out[["clip_id"]],
-        files=lambda pattern: pattern.startswith("verified"),
+        files=lambda path: path == paths.VERIFIED(set="corpus-training"),
         verification=lambda _: None,
         compute_once=lambda compute, _: compute(),
     )

@@ -21,7 +21,7 @@ from vidmem._tools.follow import stopping
 
 MATCH_TABLES = [
     table(set="generated-mine", part=0)
-    for table in (paths.MATCHES(kind="content"), paths.MATCHES(kind="motion"), paths.SEGMENTS, paths.VERIFIED)
+    for table in (paths.MATCHES(kind="content"), paths.MATCHES(kind="motion"), paths.VERIFIED)
 ]
 
 

@@ -12,7 +12,7 @@ from ..._metrics.registry import KINDS
 from ..._run import paths
 from ..._run.opened import OpenRun
 from ..._run.paths import RunPath
-from ..extract.clip_features import listed_features, open_features
+from ..extract.clip_features import ClipFeatures, listed_features, open_features
 from ..pipeline import calibrate as step
 from ..pipeline import controls as control_step
 from ..pipeline.records import Negatives, Queries
@@ -52,9 +52,10 @@ def search_controls(run: OpenRun, corpus: str, part: int) -> None:
     clips, shard = f"controls-{corpus}", str(part)
     settings = settings_for(run, clips)
     table = run.audit.clip_table(clips, shard)
-    features = {
-        kind: open_features(table, *(run.audit.path(path, set=clips, shard=shard) for path in FEATURES[kind])) for kind in KINDS
-    }
+    features: dict[str, ClipFeatures] = {}
+    for kind in KINDS:
+        array, rows = (run.audit.path(path, set=clips, shard=shard) for path in FEATURES[kind])
+        features[kind] = open_features(table, array, rows)
     controls = Queries(features, footage_of_shard(run, clips, shard))
     with scans_of(run, clips, by_motion=True):
         matches = control_step.search_controls(corpus_with_motion(run, corpus), controls, settings)
