@@ -4,17 +4,6 @@ Takes: frames and clip tables of the training corpus; weights of SSCD.
 Makes: an autoencoder; models in the format of diffusers, each with a card and a record of its training.
 """
 
-# A corpus that is searched whole stores no frames. A training then gets a copy of its own: the first window of every video.
-_TRAINING_CORPUS = config["train"]["corpus"]
-
-
-def training_files(own_copy, of_audit):
-    """Paths of one kind of files in all shards of the training corpus."""
-    clips = f"corpus-{_TRAINING_CORPUS}"
-    if _TRAINING_CORPUS in audit.streamed:
-        return audit.each(own_copy, corpus=_TRAINING_CORPUS, shard=audit.shards_of(clips))
-    return audit.each(of_audit, set=clips, shard=audit.shards_of(clips))
-
 
 rule read_training_frames:
     input:
@@ -44,12 +33,12 @@ rule read_training_frames:
 
 rule train_autoencoder:
     input:
-        frames=training_files(paths.TRAINING_FRAMES, paths.FRAMES),
+        frames=audit.training_files(paths.TRAINING_FRAMES, paths.FRAMES),
         weights=weights_of(audit.descriptor_weights),
     output:
         audit.path(paths.AUTOENCODER / "config.json"),
         audit.path(paths.AUTOENCODER / "diffusion_pytorch_model.safetensors"),
-        ceiling=audit.path(paths.AUTOENCODER / "ceiling.json"),
+        ceiling=audit.path(paths.AUTOENCODER_CEILING),
     log:
         log_of("train_autoencoder"),
     conda:
@@ -68,10 +57,10 @@ rule train_autoencoder:
 
 rule train_model:
     input:
-        frames=training_files(paths.TRAINING_FRAMES, paths.FRAMES),
-        clips=training_files(paths.TRAINING_CLIPS, paths.CLIP_TABLE),
+        frames=audit.training_files(paths.TRAINING_FRAMES, paths.FRAMES),
+        clips=audit.training_files(paths.TRAINING_CLIPS, paths.CLIP_TABLE),
         autoencoder=audit.path(paths.AUTOENCODER / "config.json"),
-        ceiling=audit.path(paths.AUTOENCODER / "ceiling.json"),
+        ceiling=audit.path(paths.AUTOENCODER_CEILING),
     output:
         f"{config['train']['output']}/{{kind}}/model_index.json",
         card=f"{config['train']['output']}/{{kind}}/README.md",

@@ -1,15 +1,12 @@
 """Input functions of prompts.smk. A small corpus has no blocks, and is curated by one job through its index."""
 
-import itertools
-
 from vidmem._config.other_scale import curation_in_force
 
 CURATION = curation_in_force(config)
 _RANKS_BY_SIGNALS = ("curated", "duplicates")
 _IS_CURATED = any(model.get("prompts", {}).get("rank") in _RANKS_BY_SIGNALS for model in config["models"].values())
 CURATION_PRIORITY = FOR_CONTENT if _IS_CURATED else 0
-CLUSTERED = {"frames": "content", "regions": "regions"}[config["curation"]["by"]]
-CLUSTERED_SHARDS = audit.corpus_list(CLUSTERED, "{corpus}")
+CLUSTERED_SHARDS = audit.corpus_list(audit.clustered_kind, "{corpus}")
 
 
 def given_prompts(wildcards):
@@ -63,11 +60,10 @@ def index_or_tiles(wildcards):
     corpus = wildcards.corpus
     if not curation_blocks(wildcards):
         return {
-            "index": audit.path(paths.INDEX, corpus=corpus, kind=CLUSTERED),
-            "lists": audit.path(paths.INDEX_LISTS, corpus=corpus, kind=CLUSTERED),
+            "index": audit.path(paths.INDEX, corpus=corpus, kind=audit.clustered_kind),
+            "lists": audit.path(paths.INDEX_LISTS, corpus=corpus, kind=audit.clustered_kind),
         }
-    pairs = itertools.combinations_with_replacement(range(curation_blocks(wildcards)), 2)
-    tiles = [f"{first}-{second}" for first, second in pairs]
+    tiles = audit.tiles_of(corpus)
     return {
         "targets": audit.path(paths.CAPTION_TARGETS, corpus=corpus),
         "links": audit.each(paths.LINKED_TILE, corpus=corpus, tile=tiles),

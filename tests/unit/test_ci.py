@@ -80,10 +80,7 @@ def test_the_tests_that_the_stages_name_exist(root):
         assert not test or f"def {test}(" in (root / path).read_text(), named
 
 
-def test_a_new_script_is_type_checked_and_only_existing_ones_are_exempt(root):
+def test_every_script_is_type_checked(root):
     mypy = tomllib.loads((root / "pyproject.toml").read_text())["tool"]["mypy"]
     assert "workflow_scripts" in mypy["files"]
-    for name in ("search/new_script", "on_request/find_more", "vidmem/base/gate"):
-        assert not re.search(mypy["exclude"], f"workflow_scripts/{name}.py")
-    exempt = re.findall(r"\w+", mypy["exclude"].split("(")[-1].split(")")[0])
-    assert {*exempt} <= {path.stem for path in (root / "workflow_scripts").glob("*/*.py")}
+    assert "exclude" not in mypy

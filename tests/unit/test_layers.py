@@ -38,7 +38,7 @@ LAYERS = (
     ("_audit/decide",),
     ("_audit/keeping",),
     ("_audit/pipeline",),
-    ("_audit/stages",),
+    ("_audit/stages", "_models/stages"),
     ("_audit", "_video_paper/detection"),
     ("_report",),
     ("_video_paper", "_invmm/exhibits", "_upgrade/matches"),

@@ -1,16 +1,10 @@
 """Download the files of a hub data set that a corpus needs, and record which files are here."""
 
-from pathlib import Path
+from typing import Any
 
-from vidmem._base.logs import start_logging
-from vidmem._base.store import save_json
-from vidmem._inputs.listing.hub_datasets import fetch_source
-
-
-def fetch_corpus(source: dict, destination: Path) -> None:
-    save_json(destination, {**source, "files": fetch_source(source)[1]})
-
+from vidmem._inputs.listing.stage import fetch_corpus
+from vidmem._run.opened import open_run
 
 if "snakemake" in globals():
-    start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
-    fetch_corpus(snakemake.params.source, Path(snakemake.output[0]))
+    snakemake: Any
+    fetch_corpus(open_run(snakemake), snakemake.wildcards.corpus, snakemake.wildcards.source)

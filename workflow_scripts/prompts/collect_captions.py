@@ -2,19 +2,9 @@
 
 from typing import Any
 
-from vidmem._audit.pipeline.curation.caption_tiles import collect_targets, ngram_weights
-from vidmem._base.logs import start_logging
-from vidmem._base.shards import load_shards
-from vidmem._base.store import save_table, save_table_parts
-from vidmem._base.table_parts import StoredParts
-
-
-def collect_captions(references: str, targets: str, ngrams: str) -> None:
-    save_table_parts(targets, collect_targets(load_shards(references)["clips"], targets))
-    save_table(ngrams, ngram_weights(StoredParts(targets)))
-
+from vidmem._audit.stages.curation import collect_captions
+from vidmem._run.opened import open_run
 
 if "snakemake" in globals():
     snakemake: Any
-    start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
-    collect_captions(snakemake.input.references, snakemake.output.targets, snakemake.output.ngrams)
+    collect_captions(open_run(snakemake), snakemake.wildcards.corpus)

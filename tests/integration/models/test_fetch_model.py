@@ -11,12 +11,12 @@ import numpy as np
 import pytest
 from safetensors.numpy import save_file
 
-from inputs import fetch_model
 from refusals import refused
 from vidmem._models.download import OF_A_BASE, download, record_of_files
 from vidmem._models.fingerprint import model_fingerprint
 from vidmem._models.pipeline_classes import pipeline_class
 from vidmem._models.saved_files import digest_model, lacking_files
+from vidmem._models.stages.fetch import save_model_record
 from vidmem._workflow.reruns.records import RECORD_CHECKS, keep_model_records
 from vidmem.errors import VidmemError
 
@@ -77,12 +77,12 @@ def test_a_folder_is_not_recorded_under_a_commit(tmp_path, monkeypatch):
         (folder / file).parent.mkdir(parents=True, exist_ok=True)
         (folder / file).write_text(text)
     with pytest.raises(VidmemError, match="revision: null"):
-        fetch_model.fetch_model("org/net", "0" * 40, {}, tmp_path / "net.json")
+        save_model_record("org/net", "0" * 40, {}, tmp_path / "net.json")
     assert not (tmp_path / "net.json").exists()
     part = {"vae": {"path": "org/net/unet", "revision": "0" * 40}}
     with pytest.raises(VidmemError, match="revision: null"):
-        fetch_model.fetch_model("org/net", None, part, tmp_path / "net.json")
-    fetch_model.fetch_model("org/net", None, {}, tmp_path / "net.json")
+        save_model_record("org/net", None, part, tmp_path / "net.json")
+    save_model_record("org/net", None, {}, tmp_path / "net.json")
     assert json.loads((tmp_path / "net.json").read_text())["revision"] is None
 
 
@@ -112,10 +112,10 @@ def test_what_the_hub_refuses_is_said_with_the_page(monkeypatch, kind, parts):
 
 def test_components_are_fetched_with_their_model(copy, tmp_path):
     folder, _ = copy()
-    fetch_model.fetch_model(str(folder), None, {}, tmp_path / "plain.json")
+    save_model_record(str(folder), None, {}, tmp_path / "plain.json")
     assert set(json.loads((tmp_path / "plain.json").read_text())) == {"path", "revision", "files"}
     place = {"path": str(folder / "vae"), "revision": None}
-    fetch_model.fetch_model(str(folder), None, {"vae": place}, tmp_path / "model.json")
+    save_model_record(str(folder), None, {"vae": place}, tmp_path / "model.json")
     record = json.loads((tmp_path / "model.json").read_text())["components"]["vae"]
     assert record["path"] == place["path"]
     assert set(record["files"]) == {"config.json", "diffusion_pytorch_model.safetensors"}
@@ -141,7 +141,7 @@ VARIANTS = APART | {
 )
 def test_only_the_weights_that_are_loaded_are_fetched(variant, unet, text, tmp_path, monkeypatch):
     serve(VARIANTS, tmp_path, monkeypatch)
-    fetch_model.fetch_model("org/net", "0" * 40, {}, tmp_path / "net.json", variant)
+    save_model_record("org/net", "0" * 40, {}, tmp_path / "net.json", variant)
     assert set(tmp_path.rglob("*.safetensors")) == {tmp_path / unet, tmp_path / "text" / text}
     assert lacking_files(tmp_path, variant) == []
 
@@ -155,7 +155,7 @@ def test_another_variant_is_fetched_if_the_record_states_one(tmp_path, monkeypat
         return RECORD_CHECKS["fetch_model"](SimpleNamespace(model=lambda _: place | {"variant": variant}), job)
 
     serve(VARIANTS, tmp_path, monkeypatch)
-    fetch_model.fetch_model(*place.values(), {}, record, "fp16")
+    save_model_record(*place.values(), {}, record, "fp16")
     assert digest_model(place | {"variant": "fp16"}) != digest_model(place | {"variant": None})
     assert (holds("fp16"), holds(None)) == (True, False)
     record.write_text(json.dumps(place | {"files": {}}))
@@ -216,7 +216,7 @@ def test_a_stored_record_with_unused_files_outlives_the_cache(tmp_path, monkeypa
     keep_model_records([SimpleNamespace(rule_name="fetch_model", output=[record])])
     record.unlink()
     serve(repository, tmp_path / "new", monkeypatch)
-    fetch_model.fetch_model("org/net", "0" * 40, {}, record)
+    save_model_record("org/net", "0" * 40, {}, record)
     assert json.loads(record.read_text()) == stored
 
 

@@ -5,7 +5,6 @@ import os
 import subprocess
 import sys
 from pathlib import Path
-from types import SimpleNamespace
 
 import pytest
 import yaml
@@ -29,6 +28,7 @@ from vidmem._models.fitting import denoiser_time
 from vidmem._models.fitting.choice import Loading
 from vidmem._models.fitting.generation import Generation
 from vidmem._models.fitting.machines import H100, machine_of
+from vidmem._run.opened import Job, OpenRun
 from vidmem._workflow.estimate import fitted_models
 from vidmem._workflow.estimate.cost import planned_device
 from vidmem._workflow.sizing.costs import CostModel
@@ -301,13 +301,15 @@ def test_a_job_offloads_a_configured_model_that_does_not_fit_its_gpu(keys, offlo
     audit()
     edit({"path": "wan"} | keys)
     stated = yaml.safe_load(FILE.read_text())
-    job = SimpleNamespace(config=completed_config(stated) | {FITTED: models_to_fit(stated)}, resources={"gpu": 1})
+    config = completed_config(stated) | {FITTED: models_to_fit(stated)}
+    run = OpenRun(Audit(config), job=Job([], [], {}, Path("job.log"), gpus=1))
+    monkeypatch.setenv("HF_HUB_OFFLINE", "1")  # so that the claim leaves nothing behind
     monkeypatch.setattr(fitted_models, "parameter_counts", lambda *_: counts)
     monkeypatch.setattr(fitted_models, "claim_device", lambda *_: Device("cuda", "0"))
     monkeypatch.setattr("torch.cuda.device_count", lambda: 0)
     cards(16)
-    fitted_models.claim_for_models(job, "wan")
-    model = job.config["models"]["wan"]
+    fitted_models.claim_for_models(run, "wan")
+    model = run.config["models"]["wan"]
     assert (model["dtype"], model["offload"], model["vae"]) == ("float32", offload, {})
 
 

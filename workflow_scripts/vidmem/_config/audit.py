@@ -8,6 +8,7 @@ from __future__ import annotations
 import os
 from collections.abc import Iterable, Mapping, Sequence
 from functools import cached_property
+from itertools import combinations_with_replacement
 from pathlib import Path
 from typing import Any
 
@@ -313,6 +314,15 @@ class Audit:
         """Number of the blocks in which a corpus is curated; 0 if one job curates it."""
         return self.config["curation"].get("blocks", sharding_of(self.config, corpus).blocks)
 
+    def tiles_of(self, corpus: str) -> list[str]:
+        """Names of the pairs of these blocks, such as '0-1'. A block is paired with itself, too."""
+        return [f"{first}-{second}" for first, second in combinations_with_replacement(range(self.blocks_of(corpus)), 2)]
+
+    @property
+    def clustered_kind(self) -> str:
+        """Kind of the features by which the curation finds near-duplicates."""
+        return {"frames": "content", "regions": "regions"}[self.config["curation"]["by"]]
+
     def is_large(self, corpus: str) -> bool:
         """Whether one job cannot scan the motion of a corpus, so that it has several slices."""
         return sharding_of(self.config, corpus).slices > 1
@@ -432,6 +442,17 @@ class Audit:
     def compared_with(self, kind: str) -> str:
         """Kind of the features of the references that a kind of queries is compared with: regions often with whole frames."""
         return "content" if kind == "regions" and self.config["regions"]["use"] == "queries" else kind
+
+    def training_files(self, copy: RunPath, stored: RunPath) -> list[str]:
+        """Paths of one kind of files in all shards of the corpus that the reference models are trained on.
+
+        If the audit stores no frames of that corpus, the training gets a `copy`: the first window of every video.
+        """
+        corpus = self.config["train"]["corpus"]
+        shards = self.shards_of(f"corpus-{corpus}")
+        if corpus in self.streamed:
+            return self.each(copy, corpus=corpus, shard=shards)
+        return self.each(stored, set=f"corpus-{corpus}", shard=shards)
 
     def fetched_sources(self, corpus: str) -> list[str]:
         """Paths of the records of the data sets that the fetch stage downloads for a corpus."""

@@ -69,6 +69,11 @@ class OpenRun:
         """The completed configuration."""
         return self.audit.config
 
+    @property
+    def parameters(self) -> Mapping[str, Any]:
+        """What the rule of the job has computed for it; nothing outside the workflow."""
+        return self.job.parameters if self.job else {}
+
     @cached_property
     def device(self) -> str:
         """'cpu' or 'cuda'. A job must ask for it before it imports torch or lets FAISS take a GPU."""

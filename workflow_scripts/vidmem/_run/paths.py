@@ -119,6 +119,7 @@ CONVERTED_MODEL = RunPath("converted/{conversion}")
 # The answers of the other commands.
 
 GATE = RunPath("gate.{ending}")
+GATE_FILES = tuple(GATE(ending=ending) for ending in ("txt", "csv", "json", "md"))
 FIND = RunPath("find.{ending}")
 FIND_PAGE = RunPath("find/{digest}.html")
 LITERATURE = RunPath("literature.{ending}")
@@ -248,6 +249,7 @@ TRAINING = WORK / "train"
 TRAINING_FRAMES = TRAINING / "corpus-{corpus}/{shard}.frames.npy"
 TRAINING_CLIPS = TRAINING / "corpus-{corpus}/{shard}.clips.parquet"
 AUTOENCODER = TRAINING / "autoencoder"
+AUTOENCODER_CEILING = AUTOENCODER / "ceiling.json"
 TRAINING_CHECKPOINT = TRAINING / "{kind}.checkpoint"
 
 # Working files of the other commands.

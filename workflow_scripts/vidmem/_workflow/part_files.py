@@ -17,8 +17,15 @@ from .._inputs.listing.fraction import count_left_out, is_partial
 from .._inputs.listing.hub_datasets import located
 from .._inputs.video.reader import lengths_of
 from .._records.outputs.tools import PART
+from .._run import paths
+from .._run.opened import OpenRun
 
 COLUMNS = tuple(PART.names)
+
+
+def part(run: OpenRun) -> None:
+    """The stage that lists the files of all corpora that the audit reads."""
+    save_part_files(run.parameters["corpora"], Path(run.audit.root))
 
 
 def save_part_files(corpora: Mapping[str, dict], folder: Path) -> None:
@@ -27,10 +34,12 @@ def save_part_files(corpora: Mapping[str, dict], folder: Path) -> None:
     Raises:
         VidmemError: a list is missing or wrong.
     """
-    for earlier in ("part.csv", "part.txt"):  # a failure must not leave the answer on another part
-        (folder / earlier).unlink(missing_ok=True)
+    table = paths.PART.below(folder, ending="csv")
+    text = paths.PART.below(folder, ending="txt")
+    for earlier in (table, text):  # a failure must not leave the answer on another part
+        earlier.unlink(missing_ok=True)
     lines = []
-    with writing(folder / "part.csv") as file:
+    with writing(table) as file:
         writer = csv.writer(codecs.getwriter("utf-8")(file))
         writer.writerow(COLUMNS)
         for name, corpus in corpora.items():
@@ -46,7 +55,7 @@ def save_part_files(corpora: Mapping[str, dict], folder: Path) -> None:
                     texts = (name, item.source, item.split, item.name, readable(item.path), item.url)
                     writer.writerow([*map(guard_text, texts), is_present])
                 lines.append(f"{name}/{source['name']}: {_counts(source, present)}{_caption_counts(captions)}\n")
-    save_text(folder / "part.txt", "".join(lines))
+    save_text(text, "".join(lines))
 
 
 def _is_present(item: Item) -> bool:

@@ -26,6 +26,7 @@ from official_layouts import (
     videocrafter_names,
     videocrafter_unet_names,
 )
+from open_runs import run_of_job
 from own_checkpoints import LAVIE_NETWORK, RAMVID_NETWORK, SAVERS, SIZES, VIDEOCRAFTER_NETWORK, save_base, save_tiny
 from vidmem._base.hashes import hash_file
 from vidmem._models.conversion import convert_checkpoint
@@ -38,6 +39,7 @@ from vidmem._models.fingerprint import model_fingerprint
 from vidmem._models.generation.adapter import PipelineAdapter, Request
 from vidmem._models.generation_spec import GenerationSpec
 from vidmem._models.pipeline_classes import pipeline_class
+from vidmem._models.stages.convert import convert_model
 from vidmem.errors import VidmemError
 
 NAMES = {
@@ -134,14 +136,12 @@ def test_published_sizes_run(layout):
     assert torch.allclose(both[:1], alone, atol=1e-3)
 
 
-def test_the_script_converts(tmp_path, base):
-    from inputs.convert_model import convert_model
-
+def test_the_stage_converts(tmp_path, base):
     settings = settings_of("lavie", tmp_path) | {"base": str(base), "base_revision": None}
-    convert_model(settings, tmp_path / "converted")
-    assert (tmp_path / "converted/model_index.json").is_file()
+    convert_model(run_of_job(tmp_path, checkpoint=settings), "lavie")
+    assert (tmp_path / "converted/lavie/model_index.json").is_file()
     with pytest.raises(VidmemError, match="a folder with model_index.json, or a revision"):
-        convert_model(settings | {"base": str(tmp_path / "nothing")}, tmp_path / "other")
+        convert_model(run_of_job(tmp_path, checkpoint=settings | {"base": str(tmp_path / "nothing")}), "other")
 
 
 SHELVES = ("unet", "safety_checker", "feature_extractor", "scheduler")
@@ -149,8 +149,6 @@ SHELVES = ("unet", "safety_checker", "feature_extractor", "scheduler")
 
 
 def test_of_a_base_on_the_hub_its_parts_are_fetched_and_are_enough(tmp_path, base, monkeypatch):
-    from inputs.convert_model import convert_model
-
     repository, snapshot = shutil.copytree(base, tmp_path / "repository"), tmp_path / "snapshot"
     for part in SHELVES:
         (repository / part).mkdir()
@@ -168,9 +166,9 @@ def test_of_a_base_on_the_hub_its_parts_are_fetched_and_are_enough(tmp_path, bas
 
     monkeypatch.setattr(huggingface_hub, "snapshot_download", fetch)
     settings = settings_of("lavie", tmp_path) | {"base": "CompVis/stable-diffusion-v1-4", "base_revision": "1" * 40}
-    convert_model(settings, tmp_path / "converted")
+    convert_model(run_of_job(tmp_path, checkpoint=settings), "lavie")
     assert {path.name for path in snapshot.iterdir()} == {"model_index.json", "vae", "text_encoder", "tokenizer"}
-    taken = json.loads((tmp_path / "converted/conversion.json").read_text())["base"]
+    taken = json.loads((tmp_path / "converted/lavie/conversion.json").read_text())["base"]
     assert taken == {name: hash_file(snapshot / name) for name in taken}
     assert {name.split("/")[0] for name in taken} == {"vae", "text_encoder", "tokenizer"}
 

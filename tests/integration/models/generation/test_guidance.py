@@ -13,11 +13,15 @@ import pytest
 import torch
 from diffusers import DDIMScheduler, HeunDiscreteScheduler
 
+from open_runs import run_of_job
+from vidmem._base.machine.devices import Device
 from vidmem._models.families.records import FAMILIES
 from vidmem._models.generation.adapter import GenerationSpec, PipelineAdapter, Request, find_denoiser, find_denoisers
 from vidmem._models.generation.guidance import GuidanceRecorder, first_step_reducer, guidance_magnitudes, one_step_change
 from vidmem._models.generation.latent_axes import known_latent_axes, latent_axes_of
 from vidmem._models.noising import path_of
+from vidmem._models.stages.generate import probe_guidance
+from vidmem._run import paths
 
 
 class Fake(torch.nn.Module):
@@ -329,22 +333,19 @@ def test_guidance_that_is_no_number_is_a_failure(adapter_of):
 
 def test_the_log_of_a_shard_names_the_prompts_without_a_probe(adapter_of, tmp_path, monkeypatch, caplog):
     """They have no rows, and the tables count them among the prompts without guidance."""
-    from generation import probe_guidance
     from vidmem._base.store import load_table, save_table
 
     adapter = adapter_of(guidance=3.0)
     failing(adapter, monkeypatch, ValueError("no cats"), lambda prompts: "two cats" in prompts)
     monkeypatch.setattr("vidmem._models.generation.adapter.adapter_of", lambda *given: adapter)
     table = pd.DataFrame([(f"p{number}", text, "ok") for number, text in enumerate(["a red ball", "two cats", "a wall"])])
-    for name, part in (("planted", table[:2]), ("negatives", table[2:])):
-        save_table(tmp_path / f"{name}.parquet", part.set_axis(["prompt_id", "prompt", "status"], axis=1))
-    inputs = SimpleNamespace(
-        prompts=tmp_path / "planted.parquet", negatives=tmp_path / "negatives.parquet", model=tmp_path / "model.json"
-    )
-    params = SimpleNamespace(
-        shards=1, seed=0, extra_pass=False, baselines=[], draws=1, spec={"path": "x", "samples": 2, "guidance": 3.0}
-    )
+    spec = {"path": "x", "samples": 2, "guidance": 3.0}
+    run = run_of_job(tmp_path, shards=1, seed=0, extra_pass=False, baselines=[], draws=1, spec=spec)
+    model = run.audit.guided[0]
+    for path, part in ((paths.PROMPTS, table[:2]), (paths.NEGATIVE_PROMPTS, table[2:])):
+        save_table(run.path(path, model=model), part.set_axis(["prompt_id", "prompt", "status"], axis=1))
     with caplog.at_level(logging.ERROR, "vidmem"):
-        probe_guidance.probe_guidance(inputs, params, 2, 0, "cpu", 1, tmp_path / "probes.parquet")
-    assert set(load_table(tmp_path / "probes.parquet")["clip_id"]) == {"p0-s0", "p2-s0"}
+        probe_guidance(run, model, 0, Device("cpu"))
+    probes = load_table(run.path(paths.PROBES, set=f"generated-{model}", shard=0))
+    assert set(probes["clip_id"]) == {"p0-s0", "p2-s0"}
     assert "no guidance of p1-s0, prompt 'two cats': ValueError: no cats" in caplog.text

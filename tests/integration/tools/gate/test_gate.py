@@ -1,6 +1,5 @@
 """The gate: two verdicts compared prompt by prompt, and limits."""
 
-import importlib.util
 import json
 import re
 
@@ -8,12 +7,15 @@ import pandas as pd
 import pytest
 
 from gate_verdicts import FEW, MANY, lacking, rows, seconds, text_of, unnamed, verdict
+from open_runs import run_of_job
 from refusals import refused
 from vidmem._base.statistics import mcnemar
+from vidmem._run import paths
 from vidmem._tools.gate.comparison import compare_verdicts
 from vidmem._tools.gate.limits import check_complete, check_limits
 from vidmem._tools.gate.rates import paired_difference
 from vidmem._tools.gate.rows import COLUMNS, NOT_DEFINED
+from vidmem._tools.gate.stage import gate
 from vidmem.errors import VidmemError
 
 
@@ -271,27 +273,28 @@ def test_an_older_audit_that_saw_little_is_no_yardstick():
     )
 
 
-def test_the_script_fails_and_writes_what_it_found(root, tmp_path):
-    spec = importlib.util.spec_from_file_location("gate", root / "workflow_scripts/on_request/gate.py")
-    script = importlib.util.module_from_spec(spec)
-    spec.loader.exec_module(script)
+def test_the_stage_fails_and_writes_what_it_found(tmp_path):
+    def passes(file, against, section):
+        paths.VERDICT.below(tmp_path).write_text(file.read_text())
+        return gate(run_of_job(tmp_path, against=against, gate=section, level=0.95)) == 0
+
     for name, content in (("now", MANY), ("before", FEW)):
         (tmp_path / f"{name}.json").write_text(json.dumps(verdict(content)))
     section = {"margin": 0.0, "common": 0.9, "limits": {}}
-    arguments = tmp_path / "now.json", str(tmp_path / "before.json"), section, 0.95, tmp_path / "gate"
-    assert not script.gate(*arguments)
+    arguments = tmp_path / "now.json", str(tmp_path / "before.json"), section
+    assert not passes(*arguments)
     assert "FAIL" in (tmp_path / "gate.txt").read_text()
     assert len(pd.read_csv(tmp_path / "gate.csv")) == 2
     limits = section | {"limits": {"content_share": 0.5}}
     (tmp_path / "blind.json").write_text(json.dumps(lacking(compared=5)))
-    assert not script.gate(tmp_path / "blind.json", "", limits, 0.95, tmp_path / "gate")
+    assert not passes(tmp_path / "blind.json", "", limits)
     assert pd.read_csv(tmp_path / "gate.csv")["passes"].tolist() == [False, True]
-    assert script.gate(tmp_path / "before.json", "", limits, 0.95, tmp_path / "gate")
-    assert not script.gate(tmp_path / "before.json", "", section, 0.95, tmp_path / "gate")  # nothing to check is no pass
+    assert passes(tmp_path / "before.json", "", limits)
+    assert not passes(tmp_path / "before.json", "", section)  # nothing to check is no pass
     other = lacking(compared=77)
     other["provenance"]["corpus_sha256"] = "b" * 64
     (tmp_path / "before.json").write_text(json.dumps(other))
-    refused(lambda: script.gate(*arguments), "one corpus", "against")
+    refused(lambda: passes(*arguments), "one corpus", "against")
     assert sorted(file.name for file in tmp_path.glob("gate.*")) == ["gate.json", "gate.md"]
     assert "one corpus" in json.loads((tmp_path / "gate.json").read_text())["refusal"]["expected"]
     assert "gate: refused" in (tmp_path / "gate.md").read_text()

@@ -10,6 +10,7 @@ from PIL import Image
 
 from footage import picture
 from hub import COMMIT, fill_cache
+from open_runs import run_of_job
 from stated_facts import assert_states
 from vidmem._audit.search.scores import VerdictRule
 from vidmem._base.clip_table import query_clips, usable
@@ -19,7 +20,9 @@ from vidmem._inputs.datasets.items.item import Place
 from vidmem._inputs.datasets.items.places import resolve_path
 from vidmem._inputs.datasets.reading import read_clips, read_item
 from vidmem._inputs.listing.corpus import digest_shards, list_corpus, list_source
+from vidmem._inputs.listing.stage import fetch_corpus
 from vidmem._report.rate_tables import real_rows
+from vidmem._run import paths
 from vidmem.errors import ClipError, VidmemError
 
 
@@ -178,7 +181,6 @@ PARTS = {f"data/train-0000{number}-of-00005.parquet": b"part %d" % number for nu
 
 
 def test_what_is_fetched_is_recorded(tmp_path, monkeypatch):
-    from inputs.fetch_corpus import fetch_corpus
     from vidmem._inputs.listing import hub_datasets
 
     asked = []
@@ -186,8 +188,9 @@ def test_what_is_fetched_is_recorded(tmp_path, monkeypatch):
     folder = fill_cache(tmp_path / "hub", monkeypatch, files, {name: len(content) for name, content in files.items()})
     monkeypatch.setattr(hub_datasets, "_snapshot", lambda source, **settings: asked.append(settings) or folder)
     source = {"name": "hub", "repository": "some/thing", "revision": COMMIT, "path": "data/a.csv", "fetch": []}
-    fetch_corpus(source, tmp_path / "record.json")
-    assert json.loads((tmp_path / "record.json").read_text()) == {**source, "files": {"data/a.csv": 5}}
+    fetch_corpus(run_of_job(tmp_path, source=source), "films", "hub")
+    record = paths.CORPUS_RECORD.below(tmp_path, corpus="films", source="hub")
+    assert json.loads(record.read_text()) == {**source, "files": {"data/a.csv": 5}}
     assert asked == [{}]  # the network may be used here, and nowhere else
 
 
@@ -203,7 +206,6 @@ UNWHOLE = {
 @pytest.mark.parametrize("case", UNWHOLE)
 def test_a_part_of_a_data_set_is_not_the_whole(tmp_path, monkeypatch, case):
     """Neither for the fetch stage without a network nor for the jobs that read it."""
-    from inputs.fetch_corpus import fetch_corpus
     from vidmem._inputs.listing.hub_datasets import located
 
     files, listed, message = UNWHOLE[case]
@@ -213,8 +215,8 @@ def test_a_part_of_a_data_set_is_not_the_whole(tmp_path, monkeypatch, case):
     again = "--force -- results/<run>/work/corpora/<corpus>.hub.json"  # a record may have outlived the files
     assert (again in caught.value.hint) == (case != "nothing wanted")
     with pytest.raises(VidmemError):
-        fetch_corpus(HUB, tmp_path / "record.json")
-    assert not (tmp_path / "record.json").exists()
+        fetch_corpus(run_of_job(tmp_path, source=HUB), "films", "hub")
+    assert not paths.CORPUS_RECORD.find(tmp_path)
 
 
 def test_a_whole_data_set_is_found_without_a_network(tmp_path, monkeypatch):

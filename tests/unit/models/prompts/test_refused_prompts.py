@@ -4,9 +4,12 @@ import pandas as pd
 import pytest
 
 from hostile_prompts import HOSTILE, REFUSED, write
+from open_runs import run_of_job
 from vidmem._models.prompts.audit_prompts import prompts_of_file
 from vidmem._models.prompts.negatives import negative_prompts, prompts_of_grammar
 from vidmem._models.prompts.prompt_lists import load_prompt_list
+from vidmem._models.stages.prompts import list_negatives
+from vidmem._run import paths
 from vidmem.errors import VidmemError
 
 
@@ -26,16 +29,18 @@ def test_rows_of_lists_say_why_they_have_no_prompt(tmp_path, suffix):
 
 
 def test_negatives_of_a_list_keep_the_reason(tmp_path):
-    from generation.list_negatives import list_negatives
     from vidmem._base.clip_table import clip_table
     from vidmem._base.shards import save_shards
     from vidmem._base.store import load_table, save_table
 
-    save_table(tmp_path / "0.clips.parquet", clip_table([]))
-    save_shards(tmp_path / "clips.json", {"clips": [str(tmp_path / "0.clips.parquet")]})
     path = write(tmp_path / "l.jsonl", pd.DataFrame({"prompt": ["a\0cat", "", "a dog", "a bus"]}))
-    list_negatives(str(tmp_path / "clips.json"), {"file": str(path), "count": 3}, 0, tmp_path / "n.parquet")
-    found = load_table(tmp_path / "n.parquet")
+    run = run_of_job(tmp_path, negatives={"file": str(path), "count": 3})
+    model = run.audit.guided[0]
+    corpus = f"corpus-{run.audit.model(model)['corpus']}"
+    save_table(run.audit.clip_table(corpus, "0"), clip_table([]))
+    save_shards(run.audit.shard_list("clips", corpus), {"clips": [run.audit.clip_table(corpus, "0")]})
+    list_negatives(run, model)
+    found = load_table(run.path(paths.NEGATIVE_PROMPTS, model=model))
     assert list(found["prompt"]) == ["", "", "a dog"]
     assert list(found["reason"]) == ["no prompt: it has the character U+0000", "empty prompt", ""]
     assert found["prompt_id"].is_unique

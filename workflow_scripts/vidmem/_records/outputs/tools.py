@@ -25,7 +25,6 @@ GATE = Layout(
         "counts": "What the rates of `against` count: `memorized` or `flagged` ones.",
     },
 )
-GATE_FILES = ("gate.txt", "gate.csv", "gate.json", "gate.md")
 
 
 def _of_both_audits(*names: str) -> str:

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import heapq
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -23,7 +23,7 @@ from ..._base.machine.devices import Device, torch_device
 from ..._base.machine.faults import raise_if_machine_fault
 from ..._base.seeding import seed_of
 from ..._base.text import on_one_line
-from ..._config.audit import Audit, generation_keys
+from ..._config.audit import generation_keys
 from ..._config.descriptor_words import descriptor_note, descriptor_of
 from ..._inputs.datasets.clip_frames import Frames
 from ..._inputs.listing.own_clips import listed_clips, own_clips
@@ -34,6 +34,8 @@ from ..._models.denoising.latent_layout import UnservedModel
 from ..._models.generation.adapter import adapter_of
 from ..._models.generation.memory import free_memory
 from ..._models.saved_files import with_commits
+from ..._run import paths
+from ..._run.opened import OpenRun
 from ...errors import VidmemError
 from .dataset_inference import UNKNOWN, answer, lines_of
 from .evidence import ClipSet
@@ -47,20 +49,17 @@ class Inquiry:
     """Asks the models of an audit about the collection that its configuration names.
 
     Args:
-        inputs: `records` and `frames` have a file for each model in order: its record, and the list of its corpus's frames.
-            `weights` has the files of the descriptors.
-        config: the configuration.
-        folder: where measured clips are kept.
-        code: digest of the code that measures them.
+        weights: the file of the descriptor for each model, in their order.
         plot: draws the evidence of each set of clips as a PNG.
     """
 
-    def __init__(
-        self, inputs: Any, config: dict[str, Any], device: Device, threads: int, folder: Path, code: str,
-        plot: Callable[[Mapping[str, np.ndarray]], bytes] = lambda sets: b"",
-    ):  # fmt: skip
-        self._inputs, self._config, self._device, self._threads = inputs, config, device, threads
-        self._folder, self._code, self._audit, self._plot = folder, code, Audit(config), plot
+    def __init__(self, run: OpenRun, weights: Sequence[str], device: Device, plot: Callable[[Mapping[str, np.ndarray]], bytes]):
+        self._run = run
+        self._audit = run.audit
+        self._config = run.config
+        self._weights = weights
+        self._device = device
+        self._plot = plot
         if not self._audit.asked:
             raise VidmemError(
                 "a model that runs here", "samples that were generated elsewhere", "models", "add one of kind diffusers"
@@ -74,7 +73,7 @@ class Inquiry:
         shown, model = {"name": name, "label": on_one_line(about["label"], 80)}, None
         free_memory()  # that of the model before
         try:
-            model = self._model(with_commits(about, self._inputs.records[place]))
+            model = self._model(with_commits(about, self._run.path(paths.MODEL_RECORD, model=name)))
             own, unseen, members, left_out = self._sets(place, name, about, model)
         except (VidmemError, RuntimeError, ValueError, TypeError) as error:  # one model must not hide what the others say
             raise_if_machine_fault(error, f"model {name}")
@@ -99,7 +98,8 @@ class Inquiry:
     ) -> tuple[ClipSet, ClipSet, ClipSet, Counter[str]]:
         """The collection, clips that no model saw, and clips of the training data; and why clips of the first are left out."""
         config, left_out = self._config, Counter[str]()
-        pictures, settings = Frames.listed([self._inputs.frames[place]], config["corpora"]), config["corpora"][about["corpus"]]
+        pictures = Frames.listed([self._audit.corpus_list("frames", about["corpus"])], config["corpora"])
+        settings = config["corpora"][about["corpus"]]
         own, other = Path(config["collection"]), Path(config["unseen"] or "")
         told = model.prompted and all(item.caption for path in (own, other) if path != Path() for item in listed_clips(path))
         if told and not config["unseen"]:
@@ -116,12 +116,14 @@ class Inquiry:
     def _measures(self, place: int, name: str, about: Mapping[str, Any], model: CalledModel) -> MeasuredClips:
         """What measures clips, with a file that holds for this model, these descriptors and this code."""
         preset = self._audit.preset_of(f"corpus-{about['corpus']}")
-        record, loaded = Path(self._inputs.records[place]).read_text(encoding="utf-8"), {key: about.get(key) for key in LOADED}
+        record = self._run.path(paths.MODEL_RECORD, model=name).read_text(encoding="utf-8")
+        loaded = {key: about.get(key) for key in LOADED}
         loaded |= {key: about[key] for key in ("dtypes", "quantization", *CALLED) if key in about}
-        identity = hash_text(record, loaded, about["size"], about["frames"], preset, self._code)[:12]
-        describe = describer(preset_named(preset), self._inputs.weights[place], self._threads)
+        identity = hash_text(record, loaded, about["size"], about["frames"], preset, str(self._run.parameters["code"]))[:12]
+        describe = describer(preset_named(preset), self._weights[place], self._run.threads)
         batch = about["batch"] if model.mixes_prompts else 1
-        return MeasuredClips(self._folder / f"{name}-{identity}.parquet", model, batch, describe)
+        file = self._run.path(paths.MEASURED_COLLECTION) / f"{name}-{identity}.parquet"
+        return MeasuredClips(file, model, batch, describe)
 
 
 def _targets(read: Iterable[tuple[Mapping[str, Any], np.ndarray]]) -> Iterator[Target]:

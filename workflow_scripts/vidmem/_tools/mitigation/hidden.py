@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from pathlib import Path
 from typing import Any
 
 import numpy as np
@@ -11,7 +10,7 @@ import pandas as pd
 
 from ..._base.machine.devices import Device, torch_device
 from ..._base.statistics import IntervalRule
-from ..._base.store import load_table, save_csv, save_text
+from ..._base.store import load_table
 from ..._config.audit import generation_keys
 from ..._metrics.registry import GSSCD, OWN
 from ..._models.generation.adapter import adapter_of
@@ -96,12 +95,3 @@ def hidden_lines(name: str, table: pd.DataFrame) -> list[str]:
     if len(found := asked[INVERSION]["back"]):
         lines.append(f"  Without the mitigation, inversion recovers {int(found.sum())} of {len(found)} from the weights.")
     return [*lines, cost]
-
-
-def write_answer(found: Mapping[str, pd.DataFrame], interval: IntervalRule, destination: Path) -> None:
-    """Write the table, and the page that the workflow prints, beside each other."""
-    save_csv(destination.with_suffix(".csv"), hidden_table(found, interval))
-    save_text(
-        destination.with_suffix(".txt"),
-        "\n".join(line for name, own in found.items() for line in hidden_lines(name, own)) + "\n",
-    )

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterable
 from contextlib import suppress
-from typing import Any
 
 from ..._base.logs import LOGGER
 from ..._base.machine.devices import Device, claim_device, claim_for_generation, claimed_memory, torch_device
@@ -16,6 +16,7 @@ from ..._models.fitting.generation import PLACED_BY_OTHERS, Generation, is_place
 from ..._models.fitting.machines import UNSEEN_GPU, Machine, machine_of
 from ..._models.saved_files import find_model, hub_cache, parameter_counts, with_commits
 from ..._run import paths
+from ..._run.opened import OpenRun
 from ...errors import VidmemError
 
 NAMES = "{names}"
@@ -55,20 +56,22 @@ def loading_lines(config: Config, names: Iterable[str], machine: Machine) -> lis
     return [line.replace(NAMES, ", ".join(alike)) for line, alike in models.items()]
 
 
-def claim_for_models(job: Any, *names: str, only_generates: bool = False) -> Device:
-    """Claim the device of a job, and set the offload of its models in `job.config` so that they fit. Errors: see claim_device.
+def claim_for_models(run: OpenRun, *names: str, only_generates: bool = False) -> Device:
+    """Claim the device of a job, and set the offload of its models in `run.config` so that they fit. Errors: see claim_device.
+
+    It also takes the hub offline. Call it before torch or the hub is imported, because they read the environment only once.
 
     Args:
-        job: the object `snakemake` of its script.
         names: its models or inversions; by default all models that generate here.
         only_generates: whether the GPU of a Mac will do.
     """
-    config = job.config
+    os.environ.setdefault("HF_HUB_OFFLINE", "1")
+    config = run.config
     claim = claim_for_generation if only_generates else claim_device
-    device = claim(config["device"], job.resources.get("gpu", 0))
+    device = claim(config["device"], run.job.gpus if run.job else 0)
     if torch_device(device) != "cuda":
         return device
-    audit = Audit(config)
+    audit = run.audit
     memory = claimed_memory()
     machine = Machine("cuda", memory, "this GPU") if memory else machine_of("cuda", UNSEEN_GPU)
     for name in names or audit.prompted:

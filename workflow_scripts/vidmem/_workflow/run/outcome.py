@@ -7,7 +7,6 @@ from contextlib import suppress
 from pathlib import Path
 
 from ..._config.audit import Audit
-from ..._records.outputs.tools import GATE_FILES
 from ..._report.empty_audit import nothing_compared
 from ..._report.exhibits.undrawn import is_drawn
 from ..._run import paths
@@ -33,9 +32,9 @@ PAGES = {
 
 def remove_gate_result(run: Run) -> None:
     """Delete the result of an earlier gate before a new one. If the audit fails, a CI job must not publish the earlier pass."""
-    for name in GATE_FILES if "gate" in run.invocation.targets else ():
+    for path in paths.GATE_FILES if "gate" in run.invocation.targets else ():
         with suppress(OSError):  # a later check says that the results cannot be written
-            Path(run.audit.root, name).unlink()
+            path.below(run.audit.root).unlink()
 
 
 def why_verdict_is_empty(audit: Audit) -> str:
