@@ -39,9 +39,9 @@ def invert_images(run: OpenRun, name: str, shard: int, device: Device) -> None:
     model = _model_of(run, name, device)
     frames = _frames_of(run, name)
     chosen, targets = load_targets(frames, inversion, seed, shard, run.parameters["shards"])
-    describe = load_describer(run.weights, inversion["descriptor"], run.threads)
+    describe = load_describer(str(run.weights), inversion["descriptor"], run.threads)
     plan = configured_plan(inversion, replays=inversion["replays"])
-    judge = load_judge(frames, model, inversion, seed, describe, run.weights)
+    judge = load_judge(frames, model, inversion, seed, describe, str(run.weights))
 
     model_files = run.path(paths.MODEL_RECORD, model=name).read_text(encoding="utf-8")
     identity = model_files + inversion["descriptor"] + str(checkpoint_recipe(run.parameters["recipe"]))
@@ -79,7 +79,7 @@ def probe_model(run: OpenRun, name: str, device: Device) -> None:
     trained = clips[clips["split"] != "heldout"].sort_values("copies", ascending=False)
     captions = list(trained["caption"]) or [""]
     given = {target.image_id: target.frames[: model.given_frames] for target in compared}
-    describe = load_describer(run.weights, inversion["descriptor"], run.threads)
+    describe = load_describer(str(run.weights), inversion["descriptor"], run.threads)
 
     with frozen(model.pipeline):
         evidence = membership_scores(model, targets, seed, plan.mode)
@@ -87,13 +87,13 @@ def probe_model(run: OpenRun, name: str, device: Device) -> None:
             evidence["magnitude"] = np.array([guidance_magnitude(model, target, seed) for target in targets])
         count = plain_sample_count(len(targets[0].frames))
         samples = plain_samples(model, plan, captions, count, seed, [given[clip_id] for clip_id in trained["clip_id"]])
-        judge = load_judge(frames, model, inversion, seed, describe, run.weights)
+        judge = load_judge(frames, model, inversion, seed, describe, str(run.weights))
         ordinary = OrdinarySamples(model, plan, describe, judge, seed)
         evidence |= pd.DataFrame(map(ordinary.counts, targets)).to_dict("list")
         prompt = targets[0].caption if plan.mode == "caption" else ""
         sampler = check_sampler(model, plan, describe, prompt, targets[0].frames[: model.given_frames], seed)
 
-    of_samples = describe(middle_frames(samples)).astype(np.float32)
+    of_samples = describe(middle_frames(list(samples))).astype(np.float32)
     of_corpus = describe(middle_frames([target.frames for target in compared])).astype(np.float32)
     rule = plan.acceptance
     interval = IntervalRule(**run.parameters["interval"])

@@ -135,7 +135,7 @@ def fit_refiner(
     steps: int,
     noise: float,
     seed: int,
-    report: Callable[[int], None] | None = None,
+    report: Callable[[int], object] | None = None,
 ) -> list[float]:
     """Train the refiner to remove the effect of noise in the latents from the images.
 
@@ -182,7 +182,7 @@ def fit_refiner(
 
 
 def fit_autoencoder(
-    images: torch.Tensor, plan: Mapping, seed: int, report: Callable[[int], None] | None = None
+    images: torch.Tensor, plan: Mapping, seed: int, report: Callable[[int], object] | None = None
 ) -> tuple[PatchAutoencoder, list[float]]:
     """Fit an autoencoder to images; return it with the losses of its refiner.
 

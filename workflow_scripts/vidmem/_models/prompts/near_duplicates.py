@@ -84,7 +84,7 @@ def count_duplicates(n_links: np.ndarray, n_others: np.ndarray) -> np.ndarray:
 def near_duplicate_clusters(
     clips: pd.DataFrame,
     index: faiss.Index,
-    rows: Sequence[str],
+    rows: Sequence[str] | np.ndarray,
     ids: np.ndarray,
     blocks: Iterable[np.ndarray],
     stored: Callable[[np.ndarray], np.ndarray],

@@ -91,7 +91,7 @@ def train_model(run: OpenRun, kind: str) -> None:
 def _training_clips(run: OpenRun, size: list[int]) -> tuple[pd.DataFrame, dict[str, np.ndarray]]:
     """The table of the usable clips, and the frames of each clip at a size."""
     tables = [load_table(file) for file in run.audit.training_files(paths.TRAINING_CLIPS, paths.CLIP_TABLE)]
-    frames = {}
+    frames: dict[str, np.ndarray] = {}
     for table, file in zip(tables, run.audit.training_files(paths.TRAINING_FRAMES, paths.FRAMES), strict=True):
         frames |= {clip_id: enlarged(stored, size) for clip_id, stored in frame_rows(table, file).items()}
     return usable(pd.concat(tables, ignore_index=True)).sort_values("clip_id"), frames

@@ -70,5 +70,5 @@ def _notes(results: Run, file: Path) -> list[str]:
         notes.append("By motion, only the videos of this audit's pairs, baseline and controls were searched.")
     calibration = results.table("calibration", keep_default_na=True)
     rates = results.table("memorization_rates", keep_default_na=True)
-    metrics = {kind: results.settings[kind]["metric"] for kind in KINDS}
+    metrics: dict[str, str] = {kind: results.settings[kind]["metric"] for kind in KINDS}
     return [*notes, *part_warnings(results), *calibrated(calibration, rates, metrics), *LIMITS]
