@@ -28,6 +28,7 @@ from vidmem._models.fitting import denoiser_time
 from vidmem._models.fitting.choice import Loading
 from vidmem._models.fitting.generation import Generation
 from vidmem._models.fitting.machines import H100, machine_of
+from vidmem._run import paths
 from vidmem._run.opened import Job, OpenRun
 from vidmem._workflow.estimate import fitted_models
 from vidmem._workflow.estimate.cost import planned_device
@@ -318,10 +319,10 @@ def test_an_inversion_fits_its_card_and_goes_on_in_its_number_format(tmp_path):
     prepared = call.prepare("clips", "wan", None, Options(frames=5), tmp_path)
     cost = prepared.cost("cuda")
     assert (cost.dtype, cost.offload, cost.fits) == ("bfloat16", "model", True)
-    Path("inversions").mkdir()
-    Path("inversions/one.checkpoint").touch()
-    Path("model.json").write_text(json.dumps({"path": prepared.settings.inversion["path"]}))
-    Path(call.LOADING).write_text('{"dtype": "float32"}')
+    paths.INVERT_STATES.below(tmp_path).mkdir(parents=True)
+    (paths.INVERT_STATES / "one.checkpoint").below(tmp_path).touch()
+    paths.INVERT_MODEL.below(tmp_path).write_text(json.dumps({"path": prepared.settings.inversion["path"]}))
+    paths.INVERT_LOADING.below(tmp_path).write_text('{"dtype": "float32"}')
     cost = call.with_stored_dtype(prepared, tmp_path).cost("cuda")
     assert (cost.dtype, cost.offload) == ("float32", "sequential")
 

@@ -34,9 +34,8 @@ from .._inputs.setup.sides import add_keys, settle
 from .._inputs.setup.training_sources import source_lines
 from .._run import paths
 from .._tools.duplicates.files import save_duplicates
-from .._tools.duplicates.kept_files import FILES
 from .._tools.duplicates.search import pairs_of_part
-from .._tools.split.files import SPLIT_FILES, save_split, split_folder
+from .._tools.split.files import save_split, split_folder
 from .._tools.split.side_names import SIDES
 from ..errors import VidmemError
 from .configuring import labels_setting, training_sources
@@ -185,5 +184,5 @@ def _search(
             (paths.SPLIT if "split" in config else paths.DUPLICATES).below(root, ending="json").read_text(encoding="utf-8")
         )
         texts = dict.fromkeys(("file", "example", "reason"), str)
-        files = load_csv(root / (SPLIT_FILES if "split" in config else FILES), dtype=texts)
+        files = load_csv((paths.SPLIT_FILES if "split" in config else paths.ALL_FILES).below(root), dtype=texts)
         return Duplicates(items.drop(columns="reason_code"), pairs.drop(columns="reason_code"), captions, answer, files)

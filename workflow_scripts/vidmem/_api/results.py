@@ -222,17 +222,18 @@ def load_results(path: Path | str) -> Result:
     """
     remove_old_frames()
     file = Path(path).resolve()
-    if not file.is_file() and file.name != "verdict.json":
-        file /= "verdict.json"
+    if not file.is_file() and file.name != paths.VERDICT.name:
+        file = paths.VERDICT.below(file)
     root = file.parent
     if not file.is_file():
-        if (root / f"{OUTDATED}verdict.json").is_file():
+        if (root / (OUTDATED + paths.VERDICT.name)).is_file():
             raise VidmemError("a current verdict", "one that a later run contradicts", str(path), "run vidmem audit again")
         raise VidmemError("a finished audit", "no verdict.json", str(path), "give results/<run> after its run has ended")
-    verdict, table = read_verdict(file, "results"), root / "tables/matches.csv"
+    verdict = read_verdict(file, "results")
+    table = paths.TABLE.below(root, name="matches")
     if newer := contradicting_table(file):
         warnings.warn(f"This answer is outdated: {newer} contradicts it. Run vidmem audit again.", stacklevel=2)
-    is_in_run = file.name == "verdict.json"
+    is_in_run = file.name == paths.VERDICT.name
     if not has_table_of_matches(verdict):
         matches = with_scored_matches(_worst_matches(verdict), verdict, root if is_in_run else None)
     elif is_in_run and table.is_file():

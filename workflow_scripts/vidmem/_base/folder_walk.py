@@ -12,6 +12,7 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import NamedTuple
 
+from .._run.paths import RESULTS
 from ..errors import VidmemError
 from .file_faults import cause_of
 from .machine.faults import raise_if_machine_fault, suppress_file_faults
@@ -86,7 +87,7 @@ def walk_folder(root: Path) -> Iterator[Entry]:
                 if entry.path == root:
                     hint = "move your own files out of it, or name them by a pattern such as 'FOLDER/*.png'"
                     raise VidmemError("a folder of videos or images", "the results of a run of vidmem", str(root), hint)
-                if entry.path.parent.name != "results" and not os.path.exists(entry.path / MARK):  # it may have other files
+                if entry.path.parent.name != RESULTS.name and not os.path.exists(entry.path / MARK):  # it may have other files
                     found.append(Entry(entry.path, "the folder holds the results of a run of vidmem", "skipped"))
                 continue
             for inner in (one for one in entries if not is_beside_runs(one.path)):

@@ -24,6 +24,7 @@ from .._inputs.setup.folder_options import (
 )
 from .._inputs.setup.path_words import CONFIGURATIONS as CONFIGURATIONS
 from .._inputs.setup.path_words import with_joined_paths
+from .._run import paths
 from ..errors import VidmemError
 from .cache_command import add_cache_options
 from .gate_options import add_gate_options
@@ -76,7 +77,7 @@ LEADING = ("audit", "content", "literature", *WITHOUT_SNAKEMAKE, *SUBJECTS)
 """Commands that may follow options. There the other commands are targets of Snakemake, which do the same."""
 PASSED_ON = """A word that ends in .yaml or .json is a configuration. All other options go to Snakemake, such as --cores 8,
 --resources gpu=4, --workflow-profile profiles/slurm, --config seed=1 or -n. Results go to ./results."""
-OUTPUT = re.compile(r"results/[^/]+/(verdict|thresholds|.+/.+)\.json")
+OUTPUT = re.compile(rf"{paths.RESULTS}/[^/]+/(verdict|thresholds|.+/.+)\.json")
 """Files of the workflow that end as a configuration does."""
 COPIES_FOUND = 3
 """Exit status of --fail-on-copies and its like. A failed job gives 1, and a wrong command 2."""
@@ -344,7 +345,7 @@ def is_configuration(word: str) -> bool:
     """Whether a word names a configuration, and no setting or target. A mistyped name does, so that it gets an error."""
     if not word.endswith(CONFIGURATIONS) or OUTPUT.fullmatch(word):
         return False
-    return os.path.isfile(word) or not ("=" in word or re.fullmatch(r"results/.*\.json", word))
+    return os.path.isfile(word) or not ("=" in word or re.fullmatch(rf"{paths.RESULTS}/.*\.json", word))
 
 
 @cache

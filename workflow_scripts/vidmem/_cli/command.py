@@ -35,6 +35,7 @@ from .._config.strict_yaml import read_strictly
 from .._inputs.datasets.items.guesses import save_guesses
 from .._inputs.setup.folder_options import OF_MODEL, READING
 from .._records.verdict import ModelVerdict, Verdict
+from .._run import paths
 from .._run.door import RunFolder
 from .._run.outdated_verdict import OUTDATED
 from .._tools.follow.stopping import Stop
@@ -155,7 +156,8 @@ def _run(given: Namespace) -> int:
     if not (getattr(given, "json", False) or any(value for name, value in vars(given).items() if name.startswith("fail_on"))):
         return status
     if given.command in BEFORE_TRAINING:
-        answer = json.loads((_results_of(call) / f"{given.command}.json").read_text(encoding="utf-8"))
+        file = paths.SPLIT if given.command == "split" else paths.DUPLICATES
+        answer = json.loads(file.below(_results_of(call), ending="json").read_text(encoding="utf-8"))
         has_copies = answer["leaks"] or any(answer.get("duplicates", answer)[key] for key in ("n_duplicates", "n_leaks"))
         is_unread = _is_mostly_unread(answer.get("duplicates", answer))
         may_leak = bool(answer["leaks"]) or is_unread
@@ -254,7 +256,7 @@ def _is_inconclusive(models: Iterable[ModelVerdict]) -> bool:
 
 def _stored(root: Path, command: str) -> Verdict:
     """The verdict of a command. That of `content` has only `outcome` and `models`."""
-    return load_verdict(root / ("content.json" if command == "content" else "verdict.json"))
+    return load_verdict(paths.CONTENT.below(root, ending="json") if command == "content" else paths.VERDICT.below(root))
 
 
 def _results_of(call: Sequence[str]) -> Path:
@@ -268,12 +270,12 @@ def _run_folder(files: Iterable[str], options: Sequence[str]) -> Path:
     names += [word[4:] for word in options if word.startswith("run=")]
     words = [part for word in options for part in (word.split("=", 1) if word.startswith("--directory=") else [word])]
     starts = [after for word, after in pairwise(words) if word in ("-d", "--directory")]
-    return Path(*starts[-1:], "results", str(next(filter(None, reversed(names)), "default")))
+    return Path(*starts[-1:], paths.RESULTS, str(next(filter(None, reversed(names)), "default")))
 
 
 def _answer(root: Path, command: str, as_json: bool) -> tuple[Any, bool]:
     """The result of a run as JSON holds it, and whether it has a verified copy."""
-    file = root / ("content.csv" if command == "content" else "verdict.json")
+    file = paths.CONTENT.below(root, ending="csv") if command == "content" else paths.VERDICT.below(root)
     if not file.is_file():
         raise VidmemError("a run that ends in an answer", "no such file", str(file), "leave out targets and --until")
     verdict = None if command == "content" else _stored(root, command)
@@ -481,12 +483,12 @@ def _only_audit(folder: Path) -> str:
     Raises:
         VidmemError: there is none, or there are several.
     """
-    known = {str(path): path.parent for path in sorted(Path("results").glob("*/audit.yaml")) if not _is_alias(path.parent)}
+    files = sorted(paths.RESULTS.glob(paths.AUDIT_SETTINGS.at("*")))
+    known = {str(path): path.parent for path in files if not _is_alias(path.parent)}
     example = _example(folder, [])
     known[example] = _run_folder([example], [])
-    made = [
-        name for name, results in known.items() if any((results / f"{start}verdict.json").is_file() for start in ("", OUTDATED))
-    ]
+    verdicts = paths.VERDICT.name, OUTDATED + paths.VERDICT.name
+    made = [name for name, results in known.items() if any((results / verdict).is_file() for verdict in verdicts)]
     if len(made) != 1:
         raise VidmemError("the configuration of an audit", ", ".join(made) or "none that is finished", "./results", "name one")
     return made[0]

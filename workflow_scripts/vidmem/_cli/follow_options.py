@@ -7,6 +7,7 @@ import re
 from argparse import Namespace
 from pathlib import Path
 
+from .._run import paths
 from ..errors import VidmemError
 
 WHERE = "vidmem audit --follow"
@@ -28,7 +29,7 @@ def check_follow(given: Namespace) -> None:
         raise VidmemError("a folder that gets new samples", f"the file {samples}", WHERE, "name its folder")
     if folder.exists() and not folder.is_dir():
         raise VidmemError("a folder that gets new samples", f"the file {folder}", WHERE, "leave out --follow")
-    if Path("results").resolve().is_relative_to(folder.resolve()):
+    if paths.RESULTS.resolve().is_relative_to(folder.resolve()):
         raise VidmemError("a folder of samples without ./results in it", str(folder), WHERE, "start vidmem in another folder")
     others = " ".join([*given.rest, *given.targets])
     if others and not CORES.fullmatch(others):

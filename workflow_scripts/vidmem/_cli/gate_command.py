@@ -17,6 +17,7 @@ from .._base.json_objects import read_object
 from .._base.machine.faults import MachineError
 from .._config.gate_limits import with_limits
 from .._config.schema import fill_defaults
+from .._run import paths
 from .._run.outdated_verdict import contradicting_table
 from ..errors import VidmemError
 from .follow_options import CORES
@@ -39,7 +40,7 @@ def is_verdict(word: str) -> bool:
 
 def verdict_path(word: str) -> Path:
     """The file that a verdict or its folder stands for."""
-    return Path(word, "verdict.json") if Path(word).is_dir() else Path(word)
+    return paths.VERDICT.below(word) if Path(word).is_dir() else Path(word)
 
 
 def new_verdict_of(given: Namespace) -> str | None:
@@ -110,7 +111,7 @@ class StoredGate:
     def __init__(self, folder_of_run: Callable[[], Path]) -> None:
         self._file: Path | None = None
         with suppress(VidmemError):  # the run says what is wrong with the configuration
-            self._file = folder_of_run() / "gate.json"
+            self._file = paths.GATE.below(folder_of_run(), ending="json")
         self._earlier = self._version()
 
     def report(self, given: Namespace, status: int) -> int:

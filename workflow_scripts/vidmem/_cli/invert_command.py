@@ -16,8 +16,8 @@ from .._base.machine.installed import require
 from .._inputs.setup.folder_options import COUNT, OF_MODEL, PROMPTING, READING, SETTINGS
 from .._invmm.call.options import Options
 from .._models.named_function import split_name
+from .._run import paths
 from .._run.door import RunFolder
-from .._run.paths import RESULTS
 from ..errors import VidmemError
 
 if TYPE_CHECKING:
@@ -31,8 +31,6 @@ OWN_HELP = {
     "dtype": "number format; default: bfloat16 where float32 is too large or too slow, and is not needed",
 }
 """Options of OF_MODEL whose default is another one in an inversion."""
-OPTIONS = "options.json"
-"""File in the folder of a run with the options that were stated."""
 KEPT = (
     *(key for key in OF_MODEL if key not in ("adapter", *PROMPTING)),
     *("held_out", "levels", "max_steps", "mode", "preset", "plan", "seed", "descriptor"),
@@ -92,10 +90,10 @@ def run_invert_command(given: argparse.Namespace) -> int:
 
     label = label_of(given.model, given.adapter or ())
     name = name_of(given.name or f"invmm-{label}-{Path(given.items).resolve().stem}")
-    with RunFolder(RESULTS / name, filter(None, (given.items, given.held_out))) as folder:
+    with RunFolder(paths.RESULTS / name, filter(None, (given.items, given.held_out))) as folder:
         if not given.estimate:
             folder.lock()
-        given = _with_stored_options(given, label, folder.root / OPTIONS)
+        given = _with_stored_options(given, label, paths.INVERT_OPTIONS.below(folder.root))
         try:
             return _invert(given, label, folder)
         except VidmemError:
@@ -127,7 +125,7 @@ def _invert(given: argparse.Namespace, label: str, folder: RunFolder) -> int:
         if given.estimate:
             return _print_estimate(with_stored_dtype(prepared, folder.root), given)
         stated = {"model": label} | {key: value for key in KEPT if (value := getattr(given, key)) is not None}
-        folder.save_settings({folder.root / OPTIONS: json.dumps(stated, indent=2, default=str) + "\n"})
+        folder.save_settings({paths.INVERT_OPTIONS.below(folder.root): json.dumps(stated, indent=2, default=str) + "\n"})
         try:
             result = save_result(run(prepared, folder.root), folder.root)
         except KeyboardInterrupt:

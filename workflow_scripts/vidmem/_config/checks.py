@@ -12,6 +12,7 @@ from typing import Any
 
 from .._base.levels import checked_levels
 from .._base.where import ConfigKey
+from .._run import paths
 from ..errors import VidmemError
 from .coverage import is_whole
 from .model_locations import check_addresses
@@ -41,7 +42,7 @@ def check_finite(value: Any, where: str) -> None:
 
 def check_against(config: Config) -> None:
     """The gate must not compare an audit with itself, whose older verdict it would overwrite."""
-    own = Path("results", config["run"], "verdict.json")
+    own = paths.VERDICT.below(paths.run_folder(config["run"]))
     if config["against"] and Path(config["against"]).resolve() == own.resolve():
         hint = "audit the new model under another name: run: NAME"
         raise VidmemError("the verdict of another run", config["against"], ConfigKey("against"), hint)

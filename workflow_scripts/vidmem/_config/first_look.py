@@ -8,6 +8,7 @@ from itertools import takewhile
 from pathlib import Path
 
 from .._base.run_marks import SETTINGS
+from .._run import paths
 from ..errors import VidmemError
 from .strict_yaml import read_strictly
 
@@ -53,4 +54,4 @@ def is_of_folders(configuration: Path | str) -> bool:
     file = Path(configuration)
     if file.name.endswith(COPY_FOR_FOLDERS):
         return True
-    return file.name in SETTINGS and file.parent.parent.name == "results"
+    return file.name in SETTINGS and file.parent.parent.name == paths.RESULTS.name

@@ -22,18 +22,24 @@ from .._records.values import Kind
 from .._records.verdict import ModelVerdict
 from .._upgrade.exhibits import FORMER_FILES, FORMER_RATE_TABLES
 from .._upgrade.verdicts import load_verdict
+from . import paths
 
 OUTDATED = "outdated-"
 """What is put before the name of such a file. It stays in its folder, because the page links to other files from there."""
-ANSWER_FILES = ("verdict.json", "metrics.json", "report.html", "statement.md", "tables/checkpoints.csv")
-TABLE_FILES = ("tables/matches.*", "tables/memorization_rates.*", "tables/training_to_fix.*", "tables/clips.*")
+ANSWER_FILES = tuple(
+    path.pattern for path in (paths.VERDICT, paths.METRICS, paths.REPORT, paths.STATEMENT, paths.TABLE(name="checkpoints"))
+)
+TABLE_FILES = tuple(
+    paths.PRINTED_TABLE(name=name).pattern for name in ("matches", "memorization_rates", "training_to_fix", "clips")
+)
 
 
 def contradicting_table(verdict: Path) -> Path | None:
     """A table of matches of the same run that is newer than a verdict, and disagrees with it."""
-    for table in (
-        (verdict.parent / "content.csv", verdict.parent / "tables/matches.csv") if verdict.name == "verdict.json" else ()
-    ):
+    if not paths.VERDICT.fits(verdict):
+        return None
+    root = verdict.parent
+    for table in (paths.CONTENT.below(root, ending="csv"), paths.TABLE.below(root, name="matches")):
         with suppress(OSError, ValueError, KeyError, csv.Error):  # absent, damaged, or with other columns
             if table.stat().st_mtime > verdict.stat().st_mtime and _disagree(table, _models_in(verdict)):
                 return table
@@ -42,12 +48,17 @@ def contradicting_table(verdict: Path) -> Path | None:
 
 def put_aside_if_outdated(root: Path) -> bool:
     """Rename the files with the answer of a run, if a newer table contradicts them. Return whether one does."""
-    table = contradicting_table(root / "verdict.json")
-    tables = TABLE_FILES if (root / "tables/memorization_rates.csv").exists() else TABLE_FILES + FORMER_RATE_TABLES
-    patterns = () if not table else ANSWER_FILES + tables * (table.name == "content.csv")
+    table = contradicting_table(paths.VERDICT.below(root))
+    if table is None:
+        return False
+    patterns = ANSWER_FILES
+    if paths.CONTENT.fits(table):
+        patterns += TABLE_FILES
+        if not paths.TABLE.below(root, name="memorization_rates").exists():
+            patterns += FORMER_RATE_TABLES
     for file in _files(root, patterns):
         file.replace(_aside(file))
-    return table is not None
+    return True
 
 
 def put_aside_former_files(root: Path, due: Iterable[Path | str]) -> None:

@@ -134,7 +134,10 @@ DUPLICATE_PAIRS = RunPath("pairs.csv")
 DUPLICATE_CAPTIONS = RunPath("captions.csv")
 ALL_FILES = RunPath("files.csv")
 FILE_LIST = RunPath("{name}.txt")
+SHORTENED_LISTS = RunPath("kept-lists")
+KEPT_ROWS = RunPath("kept-rows.json")
 SPLIT = RunPath("split.{ending}")
+SPLIT_FILES = RunPath("split-files.csv")
 INVMM = RunPath("invmm.{ending}")
 
 # What a run is, and what it was asked.

@@ -25,7 +25,9 @@ from .pinned import Network
 def file_of(config: Mapping[str, Any], name: str, results: Path = paths.RESULTS) -> Path:
     """Where the jobs of a run read the weights of a name. Nothing is downloaded or written."""
     network = network_of(config, name)
-    usual, plain = results / "weights" / file_name(network), results / "weights" / name
+    folder = results / paths.WEIGHTS.name
+    usual = folder / file_name(network)
+    plain = folder / name
     if usual == plain:
         return usual
     # A stored run keeps the path that it has, because another one would make Snakemake run its jobs again.

@@ -12,8 +12,8 @@ from typing import Any
 from ..._base.text import on_one_line
 from ..._config.schema import Config
 from ..._config.strict_yaml import read_strictly
+from ..._run import paths
 from ..._run.door import NAME_OPTION, RunFolder
-from ..._run.paths import RESULTS
 from ..._tools.split.folder import SplitFolder
 from ...errors import VidmemError
 from ..datasets.items.item import is_unread
@@ -83,7 +83,7 @@ def run_of_sets(given: argparse.Namespace) -> RunFolder:
     """The run of `vidmem duplicates` or `vidmem split`. Raises VidmemError if a set is not there; see also RunFolder."""
     sets = _sets_of(given).values()
     name = given.name or "-".join([*(one.name or one.path.resolve().name for one in sets), "duplicates"])
-    return RunFolder(RESULTS / name_of(name), [path for one in sets for path in one.paths])
+    return RunFolder(paths.RESULTS / name_of(name), [path for one in sets for path in one.paths])
 
 
 def write_settings(given: argparse.Namespace, run: RunFolder) -> Path:
@@ -94,12 +94,12 @@ def write_settings(given: argparse.Namespace, run: RunFolder) -> Path:
     """
     sets = _sets_of(given)
     folders = {name: one.path for name, one in sets.items()}
-    file = run.root / "duplicates.yaml"
+    file = paths.DUPLICATE_SETTINGS.below(run.root)
     stored = (read_strictly(file) or {}) if file.is_file() else {}
     former = {source["name"]: source for source in stored.get("corpora", {}).get("training", {}).get("sources", ())}
-    paths = {side: seen_from(file.parent, str(folder)) for side, folder in folders.items()}
-    is_of_others = stored and paths != {side: keys["path"] for side, keys in former.items()}
-    if (file.parent / "audit.yaml").exists() or (is_of_others and has_results(file.parent)):
+    locations = {side: seen_from(file.parent, str(folder)) for side, folder in folders.items()}
+    is_of_others = stored and locations != {side: keys["path"] for side, keys in former.items()}
+    if paths.AUDIT_SETTINGS.below(run.root).exists() or (is_of_others and has_results(file.parent)):
         raise VidmemError("a new name for other folders", "other results", str(file.parent), NAME_OPTION)
     reading = {side: stated_reading(given, side) for side in ("training", "held-out")}
     reading["held-out"]["levels"] = given.against_levels or given.levels
@@ -107,7 +107,7 @@ def write_settings(given: argparse.Namespace, run: RunFolder) -> Path:
         file.parent.name, {side: reading_keys(one, reading[side], former.get(side, {})) for side, one in sets.items()}
     )
     for source in settings["corpora"]["training"]["sources"]:
-        source["path"] = paths[source["name"]]
+        source["path"] = locations[source["name"]]
     settings |= {"shards": stored.get("shards", settings["shards"]), "gpus": "all"}  # other shards would read all again
     settings |= labels_section(given, stored, file) | training_sources(given, stored)
     settings = with_chosen_first_pass(settings, getattr(given, "first_pass", None), stored)

@@ -22,7 +22,6 @@ from ..._config.schema import Config, load_schema, resolve
 from ..._config.strict_yaml import read_strictly
 from ..._run import paths
 from ..._run.door import NAME_OPTION, RunFolder
-from ..._run.paths import RESULTS
 from ..._upgrade.verdicts import load_verdict
 from ...errors import VidmemError
 from ..datasets.items.item import VIDEO_SUFFIXES, Item, readable
@@ -105,13 +104,13 @@ def run_of(given: argparse.Namespace) -> RunFolder:
             "rename a folder, or write --generated NAME=PATH",
         )
     inputs = [path for one in (given.training, given.held_out, *generated) if one for path in one.paths]
-    return RunFolder(RESULTS / name_of(given.name or "-".join([*labels, *loaded])), inputs)
+    return RunFolder(paths.RESULTS / name_of(given.name or "-".join([*labels, *loaded])), inputs)
 
 
 def stored_configuration(folder: RunFolder) -> tuple[Path, _Keys]:
     """The configuration file of a run, and what it holds; {} if it is new. Raises VidmemError for a wrong edit."""
-    file = folder.root / "audit.yaml"
-    if (folder.root / "duplicates.yaml").exists() and not file.exists():
+    file = paths.AUDIT_SETTINGS.below(folder.root)
+    if paths.DUPLICATE_SETTINGS.below(folder.root).exists() and not file.exists():
         raise VidmemError("a new name for an audit", "results of vidmem duplicates", str(folder.root), NAME_OPTION)
     stored = (read_strictly(file) or {}) if file.is_file() else {}
     if edits_of(file):  # a wrong value gets its error before anything is computed from it
@@ -450,7 +449,7 @@ def _is_small(training: Sequence[Item]) -> bool:
 def has_results(root: Path) -> bool:
     """Whether a run has something to lose. One that stopped before it read anything, or that compared nothing, has not."""
     with suppress(OSError, ValueError, KeyError):
-        if answers := [path for name in ("verdict.json", "content.json") if (path := root / name).exists()]:
+        if answers := paths.VERDICT.find(root) + paths.CONTENT.find(root, ending="json"):
             models = (model for path in answers for model in load_verdict(path)["models"].values())
             return any(model["content"]["share"] is not None for model in models) or paths.MODEL_RECORDS.below(root).exists()
     return any(paths.SHARD_FILE.find(folder) for folder in (root, paths.FOLLOW.below(root)))

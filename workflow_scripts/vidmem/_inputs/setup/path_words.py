@@ -15,12 +15,13 @@ from pathlib import Path
 from ..._base.code_location import workflow_folder
 from ..._base.machine.system import relative
 from ..._base.run_marks import matches_outside_runs
+from ..._run import paths
 
 OPTIONS = ("--training", "--generated", "--held-out")
 SEPARATOR = "\0"
 """Joins several paths to one value. No path has this character."""
 CONFIGURATIONS = (".yaml", ".yml", ".json")
-OUTPUT_FOLDERS = ("results", "reference_models")
+OUTPUT_FOLDERS = (paths.RESULTS.name, "reference_models")
 
 
 def with_joined_paths(words: Sequence[str], commands: Collection[str] = ()) -> list[str]:
@@ -62,7 +63,7 @@ def _is_path(word: str, first: str, commands: Collection[str]) -> bool:
     if top not in OUTPUT_FOLDERS:
         return True
     # Samplers write to a folder named results, too.
-    is_of_audit = os.path.isfile(os.path.join(top, *below[:1], "audit.yaml"))
+    is_of_audit = os.path.isfile(os.path.join(top, *below[:1], paths.AUDIT_SETTINGS.name))
     return relative(first).split("/")[0] == top and not is_of_audit and bool(expanded(word))
 
 

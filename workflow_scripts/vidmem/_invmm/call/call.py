@@ -272,18 +272,18 @@ def run(prepared: Prepared, folder: Path) -> InversionResult:
 
 def _network_of(inversion: Config, options: Options, folder: Path) -> Network:
     """The network of the tests. Stored inversions keep theirs, which is SSCD unless their folder names another."""
-    descriptor = section(read_object(folder / "invmm.json"), "settings").get("descriptor")
+    descriptor = section(read_object(paths.INVMM.below(folder, ending="json")), "settings").get("descriptor")
     stored: dict[str, Any] = {"name": weights_name(descriptor) if descriptor else SSCD} | read_object(
         paths.INVERT_WEIGHTS.below(folder)
     )
-    kept = [Network(**stored)] if "sha256" in stored and any(folder.glob("inversions/*")) else []
+    kept = [Network(**stored)] if "sha256" in stored and (paths.INVERT_STATES / "*").find(folder) else []
     is_open = options.descriptor is None or options.descriptor.startswith(AUTO)
     return choose_for_inversion(inversion["descriptor"], is_open, options.weights, kept, folder)
 
 
 def with_stored_dtype(prepared: Prepared, folder: Path) -> Prepared:
     """Go on in the number format of the stored inversions. Another device might choose another one, and start them again."""
-    if prepared.options.dtype or prepared.folder is None or not any(folder.glob("inversions/*.checkpoint")):
+    if prepared.options.dtype or prepared.folder is None or not (paths.INVERT_STATES / "*.checkpoint").find(folder):
         return prepared
     if read_object(paths.INVERT_MODEL.below(folder)).get("path") != prepared.settings.inversion["path"]:
         return prepared

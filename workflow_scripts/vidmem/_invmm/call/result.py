@@ -16,6 +16,7 @@ from ..._api.results import records_of
 from ..._base.identity import hash_text
 from ..._base.json_objects import read_object
 from ..._base.store import save_csv, save_json, save_text
+from ..._run import paths
 from ..exhibits.page import inversion_page
 from ..summary import InvertedItem, answer_lines, item_lines, summary_of
 
@@ -68,17 +69,17 @@ def save_result(result: InversionResult, folder: Path) -> InversionResult:
 
     An earlier result with other settings, or with a score that this one lacks, is not lost: its files move to a folder.
     """
-    earlier = read_object(folder / "invmm.json")
+    earlier = read_object(paths.INVMM.below(folder, ending="json"))
     if earlier and not _has_all_of(json.loads(json.dumps(result.record())), earlier):
         aside = folder / f"earlier-{hash_text(earlier.get('settings'), sorted(_scores_of(earlier), key=str))[:8]}"
         aside.mkdir(exist_ok=True)
-        for file in folder.glob("invmm.*"):
+        for file in paths.INVMM.find(folder):
             file.replace(aside / file.name)
         print(f"The result with other settings or items has moved to {aside}.", file=sys.stderr)
-    save_csv(folder / "invmm.csv", result.scores)
-    save_json(folder / "invmm.json", result.record())
-    save_text(folder / "invmm.html", result.html)
-    return replace(result, page=folder / "invmm.html")
+    save_csv(paths.INVMM.below(folder, ending="csv"), result.scores)
+    save_json(paths.INVMM.below(folder, ending="json"), result.record())
+    save_text(paths.INVMM.below(folder, ending="html"), result.html)
+    return replace(result, page=paths.INVMM.below(folder, ending="html"))
 
 
 def _has_all_of(record: dict[str, Any], earlier: dict[str, Any]) -> bool:

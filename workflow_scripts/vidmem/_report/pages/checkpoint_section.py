@@ -14,6 +14,7 @@ from ..._base.clip_table import usable
 from ..._inputs.listing.trainers.sample_names import AUTO
 from ..._records.checkpoints import CheckpointRow, RunVerdict
 from ..._records.verdict import Verdict
+from ..._run import paths
 from ...errors import VidmemError
 from ..checkpoint_answer import NOT_MEASURED
 from ..checkpoint_lines import rows_of_run
@@ -64,7 +65,7 @@ def standalone_curves(folder: Path | str, sample_names: str = AUTO) -> list[str]
     Raises:
         VidmemError: the folder has no verdict, or the audit read the names of its samples in another way.
     """
-    verdict = read_verdict(Path(folder, "verdict.json"), "results")
+    verdict = read_verdict(paths.VERDICT.below(folder), "results")
     run = Results.stored(Path(folder), {"sample_names": sample_names})
     return [_curve_svg(*parts) for model in verdict["models"] for parts in _training_runs(run, verdict, model)]
 

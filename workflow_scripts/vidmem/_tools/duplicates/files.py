@@ -25,13 +25,14 @@ from ..._inputs.datasets.items.roles import SIDE_FILES
 from ..._inputs.datasets.recording import Recording
 from ..._inputs.listing.corpus import list_corpus
 from ..._inputs.listing.examples.assembly import examples_of, parts_of
+from ..._run import paths
 from ..._weights.pinned import weights_in
 from .answer import answer_of
 from .changes import changes_of
-from .kept_files import KEPT_ROWS, save_kept_files
+from .kept_files import save_kept_files
 from .set_summary import example_lines, possible_pairs, recognized
 
-TABLE_FILES = Tables("duplicates.csv", "pairs.csv", "captions.csv")
+TABLE_FILES = Tables(paths.DUPLICATES(ending="csv").name, paths.DUPLICATE_PAIRS.name, paths.DUPLICATE_CAPTIONS.name)
 NUMBER_COLUMNS = ("seconds", "score", "start_s", "end_s", "other_start_s", "other_end_s", "repeats", "items")
 BOOLEAN_COLUMNS = ("keep", "leak")
 SMALL_SCAN_NOTE = (
@@ -68,8 +69,8 @@ def save_duplicates(root: Path, config: Mapping[str, Any], corpus: Corpus, found
     if stored_preset(config) != config["descriptors"]["preset"]:
         answer["first_pass"] = {"descriptors": stored_preset(config)}
     answer["summary"] = whole_summary(answer, tables.items)
-    save_json(root / "duplicates.json", answer)
-    save_text(root / "duplicates.txt", "\n".join(answer["summary"]) + "\n")
+    save_json(paths.DUPLICATES.below(root, ending="json"), answer)
+    save_text(paths.DUPLICATES.below(root, ending="txt"), "\n".join(answer["summary"]) + "\n")
     return tables
 
 
@@ -91,7 +92,7 @@ def whole_summary(answer: Mapping[str, Any], items: pd.DataFrame) -> list[str]:
     if "first_pass" in answer:
         notes.append(SMALL_SCAN_NOTE)
     if count := answer.get("n_rows_to_drop"):
-        where = f"The indices to keep are in {KEPT_ROWS}, beside keep.txt."
+        where = f"The indices to keep are in {paths.KEPT_ROWS.name}, beside keep.txt."
         notes.append(f"Inside arrays or TIFF stacks: {some(count, 'item')} to drop. {where}")
     return [*answer["summary"], *example_lines(answer["examples"]), *possible_pairs(items), *notes]
 

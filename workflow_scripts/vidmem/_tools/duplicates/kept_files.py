@@ -20,17 +20,14 @@ from ..._inputs.listing.examples.assembly import Examples
 from ..._inputs.listing.examples.set_files import loose_files
 from ..._inputs.listing.folders.episode_lists import folder_of
 from ..._records.outputs.duplicates import ALL_FILES
+from ..._run import paths
 from .deletable import verdicts
-
-FILES = "files.csv"
-KEPT_LISTS = "kept-lists"
-KEPT_ROWS = "kept-rows.json"
 
 
 def save_kept_files(
     root: Path, items: pd.DataFrame, listed: Mapping[str, tuple[dict, Item]], sets: Sequence[Examples]
 ) -> dict[str, Any]:
-    """Save keep.txt, keep-all.txt, delete.txt, FILES, KEPT_LISTS and KEPT_ROWS; return their keys of duplicates.json.
+    """Save the lists of what to keep and to delete, and the table of all files; return their keys of duplicates.json.
 
     Args:
         items: the table of duplicates.csv.
@@ -43,27 +40,27 @@ def save_kept_files(
     rows = []
     shortened = []
     of_other_set: set[str] = set()
-    shutil.rmtree(root / KEPT_LISTS, ignore_errors=True)
+    shutil.rmtree(paths.SHORTENED_LISTS.below(root), ignore_errors=True)
     for examples in sets:
         names = {item.source for item in examples.files.listed}
         others = {item.place.file for _, item in listed.values() if item.source not in names}
         found = verdicts(examples, dropped, others)
         rows += [(name, keep, examples.example_of(name), reason) for name, (keep, reason, _) in found.items()]
         of_other_set.update(name for name, verdict in found.items() if verdict.is_of_other_set)
-        shortened += _save_lists(root / KEPT_LISTS / (min(names) if len(sets) > 1 else ""), examples, dropped)
+        shortened += _save_lists(paths.SHORTENED_LISTS.below(root) / (min(names) if len(sets) > 1 else ""), examples, dropped)
     for clip_id in kept:
         if not any(clip_id in examples.parts for examples in sets):  # of a published layout, nothing is called deletable
             source, item = listed[clip_id]
             rows.append((relative(item.place.file, _folder(source)), True, "", ""))
     needed = dict.fromkeys(name for name, keep, *_ in rows if keep)
     deletable = [name for name, *_ in rows if name not in needed and name not in of_other_set]
-    _save_lines(root / "keep.txt", (line for lines in kept.values() for line in lines))
-    _save_lines(root / "keep-all.txt", needed)
-    _save_lines(root / "delete.txt", deletable)
+    _save_lines(paths.FILE_LIST.below(root, name="keep"), (line for lines in kept.values() for line in lines))
+    _save_lines(paths.FILE_LIST.below(root, name="keep-all"), needed)
+    _save_lines(paths.FILE_LIST.below(root, name="delete"), deletable)
     readable_rows = [(readable(name), *cells) for name, *cells in dict.fromkeys(rows)]
-    save_csv(root / FILES, pd.DataFrame(readable_rows, columns=ALL_FILES.names))
+    save_csv(paths.ALL_FILES.below(root), pd.DataFrame(readable_rows, columns=ALL_FILES.names))
     answer = {"n_files_to_keep": len(needed), "n_files_to_delete": len(deletable), "kept_lists": shortened}
-    return answer | _save_rows(root / KEPT_ROWS, (listed[clip_id][1] for clip_id in own["id"]), dropped)
+    return answer | _save_rows(paths.KEPT_ROWS.below(root), (listed[clip_id][1] for clip_id in own["id"]), dropped)
 
 
 def _save_rows(path: Path, items: Iterable[Item], dropped: Mapping[str, str]) -> dict[str, int]:

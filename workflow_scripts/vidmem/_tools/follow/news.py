@@ -16,6 +16,7 @@ from ..._metrics.registry import KINDS
 from ..._records.match import Match, score_text
 from ..._records.verdict import Verdict
 from ..._report.phrases import match_sentence
+from ..._run import paths
 from .failing import may_count_inputs
 
 MAX_NAMED = 20
@@ -48,7 +49,7 @@ class News:
     def update(self, samples: Samples, verdict: Verdict) -> None:
         """Tell what an update has changed."""
         new = [made.item.clip_id for key, made in samples.items() if key not in self._samples]
-        matches = read_matches(self._root / "tables/matches.csv")
+        matches = read_matches(paths.TABLE.below(self._root, name="matches"))
         matches = matches[(matches["kind"] == "content") & matches["generated_id"].isin(new)]
         for row in strongest_first(matches).drop_duplicates("generated_id").head(MAX_NAMED).to_dict("records"):
             self.event(_sample_line(Match.from_row(row)))
@@ -72,7 +73,7 @@ class News:
     def summary(self, verdict: Verdict) -> None:
         """Print the answer as a plain audit does, unless the same words were printed last."""
         if verdict["summary"] != self._summary:
-            self.say(["", *verdict["summary"], "", f"Report: {self._root / 'report.html'}", ""])
+            self.say(["", *verdict["summary"], "", f"Report: {paths.REPORT.below(self._root)}", ""])
         self._summary = verdict["summary"]
         self._answer = _answer_of(verdict)
 

@@ -27,6 +27,7 @@ from ..._inputs.listing.examples.set_files import is_footage
 from ..._inputs.listing.folders.episode_lists import remove_episode_lists, save_episode_lists
 from ..._inputs.listing.source_names import AUTO, SCENES, File, named_sources, setting_of
 from ..._records.outputs.duplicates import FILE_SIDES
+from ..._run import paths
 from ...errors import VidmemError
 from ..duplicates.answer import answer_of
 from ..duplicates.files import corpus_name, listed_items, load_duplicates, training_datasets, whole_summary
@@ -38,7 +39,6 @@ from .side_names import HELD_OUT, LEFT_OUT, SIDES
 from .sides import Sides
 from .unusable import file_faults, unusable_items, unusable_records
 
-SPLIT_FILES = "split-files.csv"
 BOTH_SIDES = "both"
 """The `side` in that table of a file that the training side and the held-out side both get."""
 READING_KEYS = ("axes", "caption_extension", "caption_lines", "frame_rate", "levels", "sequences", "transparency")
@@ -90,11 +90,11 @@ def save_split(root: Path, config: Mapping[str, Any], corpus: Corpus) -> pd.Data
         folder.removed += remove_episode_lists(folder.out, SIDES)
 
     has_segments = examples.files.is_list and any(SEGMENTS in item.read_as for item in examples.files.listed)
-    paths = {side: folder.out / side / (examples.files.subject if has_segments else "") for side in SIDES}
+    sets = {side: folder.out / side / (examples.files.subject if has_segments else "") for side in SIDES}
     trained = {item.episode for item in placed[TRAINING] if item.episode}
     holds_out = any(item.episode not in trained for item in placed[HELD_OUT])
     has_videos = items["seconds"].notna().any()
-    command = audit_command(config, episodes.paths if episodes else paths, has_videos, holds_out)
+    command = audit_command(config, episodes.paths if episodes else sets, has_videos, holds_out)
     answer = split_answer(table, command, records, [*map(readable, folder.unchecked)]) | _changes(examples, sides, folder)
     *lines, last_line = answer["summary"]
     lines += change_lines(answer)
@@ -103,16 +103,16 @@ def save_split(root: Path, config: Mapping[str, Any], corpus: Corpus) -> pd.Data
     if episodes:
         answer["episodes"] = episodes.answer
         lines += episodes.lines
-    duplicates = json.loads((root / "duplicates.json").read_text(encoding="utf-8"))
+    duplicates = json.loads(paths.DUPLICATES.below(root, ending="json").read_text(encoding="utf-8"))
     answer["summary"] = [*_search_lines(duplicates, tables, examples, {*unusable, *repeats["id"]}), *lines, last_line]
     answer["duplicates"] = duplicates
 
     every_file = _file_table(examples, sides)
     for place in (root, folder.out):
-        save_csv(place / "split.csv", table[COLUMNS])
-        save_csv(place / SPLIT_FILES, every_file)
-    save_json(root / "split.json", answer)
-    save_text(root / "split.txt", "\n".join(answer["summary"]) + "\n")
+        save_csv(paths.SPLIT.below(place, ending="csv"), table[COLUMNS])
+        save_csv(paths.SPLIT_FILES.below(place), every_file)
+    save_json(paths.SPLIT.below(root, ending="json"), answer)
+    save_text(paths.SPLIT.below(root, ending="txt"), "\n".join(answer["summary"]) + "\n")
     return table
 
 
@@ -232,13 +232,13 @@ def _holds_in(folder: Path, setting: str) -> bool:
         return False
 
 
-def audit_command(config: Mapping[str, Any], paths: Mapping[str, Path], has_videos: bool, holds_out: bool) -> str:
+def audit_command(config: Mapping[str, Any], sets: Mapping[str, Path], has_videos: bool, holds_out: bool) -> str:
     """The audit that reads a split as it was read here, and so finds its features in the cache."""
     (source,) = training_datasets(config)
-    training = _from_working_folder(paths[TRAINING])
+    training = _from_working_folder(sets[TRAINING])
     words = ["vidmem", "audit", "--training", str(training)]
     if holds_out:
-        words += ["--held-out", str(_from_working_folder(paths[HELD_OUT]))]
+        words += ["--held-out", str(_from_working_folder(sets[HELD_OUT]))]
     words += ["--generated", "SAMPLES"]
     for key in READING_KEYS:
         if key in source:

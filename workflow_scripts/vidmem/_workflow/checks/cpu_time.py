@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import os
 from collections import Counter
-from pathlib import Path
 
 from ..._base.where import ConfigKey
+from ..._run import paths
 from ...errors import VidmemError
 from ..run.context import Run
 from ..run.job_sizes import gpus_of_run
@@ -27,7 +27,7 @@ def check_cpu_time(run: Run) -> None:
     from ..estimate.output import DAY_S
 
     with refusing(UNMET_NEED):
-        job_s = generation_seconds(config, Path("results"))
+        job_s = generation_seconds(config, paths.RESULTS)
     cores = min(invocation.cores or 1, os.cpu_count() or 1)
     days = sum(job_s[key] * jobs for key, jobs in due.items()) / cores / DAY_S
     if days > 1:

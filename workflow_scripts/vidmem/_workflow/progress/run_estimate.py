@@ -12,6 +12,7 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
+from ..._run import paths
 from ..estimate.cost import Cost, estimate_audit
 
 
@@ -24,7 +25,7 @@ def job_seconds(costs: Sequence[Cost]) -> dict[str, float | None]:
 
 def _answer(question: str) -> str:
     asked = json.loads(question)
-    estimate = estimate_audit(asked["config"], asked["jobs"], asked["to_do"], Path("results"), with_downloads=False)
+    estimate = estimate_audit(asked["config"], asked["jobs"], asked["to_do"], paths.RESULTS, with_downloads=False)
     return json.dumps(job_seconds(estimate.costs))
 
 

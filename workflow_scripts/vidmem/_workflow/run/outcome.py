@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import sys
 from contextlib import suppress
-from pathlib import Path
 
 from ..._config.audit import Audit
 from ..._report.empty_audit import nothing_compared
@@ -39,7 +38,7 @@ def remove_gate_result(run: Run) -> None:
 
 def why_verdict_is_empty(audit: Audit) -> str:
     """Why the stored verdict compared nothing; '' if it compared something, or if there is none."""
-    verdict = Path(audit.root, "verdict.json")
+    verdict = paths.VERDICT.below(audit.root)
     return nothing_compared(load_verdict(verdict), audit.prompted) if verdict.exists() else ""
 
 
@@ -48,7 +47,7 @@ def undrawn_figures(run: Run) -> list[str]:
     targets = run.invocation.targets
     if targets and targets <= PAGES.keys():
         return []
-    figures = (path for folder in ("figures", "paper") for path in sorted(Path(run.audit.root, folder).glob("*.png")))
+    figures = paths.FIGURE.find(run.audit.root) + paths.PAPER_FILE.find(run.audit.root, name="*.png")
     return [str(path) for path in figures if not is_drawn(path)]
 
 
