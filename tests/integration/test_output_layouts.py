@@ -41,7 +41,7 @@ def test_each_name_has_one_meaning():
 def test_a_new_wording_repeats_no_search_or_verification(root):
     scripts = root / "workflow_scripts"
     expensive = [
-        path.stem for start in ("extract", "search", "scan", "verify", "probe_model") for path in scripts.glob(f"{start}*.py")
+        path.stem for start in ("extract", "search", "scan", "verify", "probe_model") for path in scripts.glob(f"*/{start}*.py")
     ]
     assert {"search_content", "verify_matches"} <= set(expensive)
     assert [name for name in expensive if any("_records/outputs" in one for one in script_modules(scripts, name))] == []

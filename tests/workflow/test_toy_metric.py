@@ -9,7 +9,7 @@ import pandas as pd
 import pytest
 
 from exhibit_runs import run_of
-from folder_runs import run_in
+from open_runs import run_in
 from vidmem._audit.extract.clip_features import listed_features, reference_clips
 from vidmem._audit.stages.calibrate import calibrate
 from vidmem._audit.stages.score import score_clips, validate_metrics

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from vidmem._report.stages.exhibits import explain_figure
+from vidmem._report.stages.empty_figure import explain_figure
 from vidmem._run.opened import open_run
 
 if "snakemake" in globals():

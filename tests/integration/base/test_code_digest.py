@@ -96,6 +96,7 @@ def test_every_stage_states_its_code_or_a_recipe(root):
     assert len(rules) > 40
     bare = {rule for rule, text in rules.items() if f'digest_of("{rule}")' not in text and f'RECIPES["{rule}"]' not in text}
     feeding = {"sample_clips": "link_clips", "pool_clips": "link_clips", "collect_captions": "compare_captions"}
+    feeding["read_training_frames"] = "read_corpus"
     bare -= {rule for rule, fed in feeding.items() if f'RECIPES["{fed}"]' in rules[rule]}
     assert bare == {
         "part",

@@ -51,6 +51,7 @@ class OpenRun:
         job: None outside the workflow.
         given_device: 'cpu' or 'cuda'; '' for a job, which claims its device when it first needs one.
         stays_open: whether further samples will follow, so that all networks stay loaded.
+        shared: what `once` has opened.
         computed: see Results. Whoever changes the baseline empties it.
     """
 
@@ -62,7 +63,7 @@ class OpenRun:
     job: Job | None = None
     stays_open: bool = False
     computed: dict[Hashable, Any] = field(default_factory=dict)
-    _opened: dict[Hashable, Any] = field(default_factory=dict)
+    shared: dict[Hashable, Any] = field(default_factory=dict)
 
     @property
     def config(self) -> Config:
@@ -91,9 +92,9 @@ class OpenRun:
 
     def once[Opened](self, key: Hashable, opening: Callable[[], Opened]) -> Opened:
         """What `opening` gives at the first call with a key. So the stages of one process share a network or a corpus."""
-        if key not in self._opened:
-            self._opened[key] = opening()
-        return self._opened[key]
+        if key not in self.shared:
+            self.shared[key] = opening()
+        return self.shared[key]
 
     @property
     def files(self) -> Sequence[Path | str]:

@@ -8,7 +8,7 @@ import numpy as np
 import pandas as pd
 import pytest
 
-from folder_runs import run_of_windows
+from open_runs import run_of_windows
 from search_corpus import flows, save_corpus
 from vidmem._audit.calibrate.control_plan import STAGED, plan_controls, staged_pairs, unrelated_pairs
 from vidmem._audit.calibrate.controls import (

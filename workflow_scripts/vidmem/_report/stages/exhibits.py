@@ -9,8 +9,6 @@ from ..._base.store import save_json
 from ..._run import paths
 from ..._run.opened import OpenRun
 from ..exhibits.catalogue import module_of
-from ..exhibits.column_figures import words_figure
-from ..exhibits.figures import save_figure
 from ..exhibits.run import Run
 
 
@@ -20,8 +18,3 @@ def make_exhibits(run: OpenRun, subject: str) -> None:
     with scans_of(run):
         import_module("vidmem." + module_of(subject).replace("/", ".")).make(exhibits)
     save_json(run.path(paths.TABLE_TEXTS, subject=subject), {name: one.to_json() for name, one in exhibits.printed.items()})
-
-
-def explain_figure(run: OpenRun, name: str, reason: str) -> None:
-    """In place of a figure that would show nothing, draw one that says why."""
-    save_figure(words_figure("Nothing to show", reason), run.audit.path(paths.FIGURE, name=name))

@@ -15,6 +15,7 @@ from ..._config.descriptor_words import descriptor_of
 from ..._config.first_look import VERBOSE
 from ..._records.verdict import Verdict
 from ..._report.empty_audit import nothing_compared
+from ..._run import paths
 from ..._run.outdated_verdict import OUTDATED, put_aside_if_outdated
 from ..._upgrade.verdicts import load_verdict
 from ..run.context import Run
@@ -48,7 +49,7 @@ def answer_after(run: Run, rule_name: str) -> str:
         if rule_name == "write_verdict":
             return _early_verdict(run)
         if rule_name == "write_content" and run.invocation.targets != {"content"}:
-            text = Path(run.audit.root, "content.txt").read_text(encoding="utf-8")
+            text = paths.CONTENT.below(run.audit.root, ending="txt").read_text(encoding="utf-8")
             answer = text.strip().partition("\n\n")[0]
             return f"\nThis is the answer on content. The audit goes on.\n{answer}\n"
     return ""
@@ -80,12 +81,12 @@ def _page(run: Run) -> str:
     if name == "content" and _is_verbose():
         lines[1:2] = json.loads(page.with_suffix(".json").read_text(encoding="utf-8")).get("details", lines[1:2])
     if name == "duplicates":  # these lists have the held-out files of a split, too
-        lines.append(f"Files to keep: {root}/keep-all.txt (keep.txt has only the videos and images)")
-        lines.append(f"Files to delete: {root}/delete.txt")
-        if Path(root, "kept-lists").is_dir():
-            lines.append(f"Your lists without the dropped rows: {root}/kept-lists")
+        lines.append(f"Files to keep: {paths.FILE_LIST.at(root, name='keep-all')} (keep.txt has only the videos and images)")
+        lines.append(f"Files to delete: {paths.FILE_LIST.at(root, name='delete')}")
+        if paths.SHORTENED_LISTS.below(root).is_dir():
+            lines.append(f"Your lists without the dropped rows: {paths.SHORTENED_LISTS.at(root)}")
     if name in ("duplicates", "split"):
-        lines.append(f"The page: {root}/duplicates.html")
+        lines.append(f"The page: {paths.DUPLICATES.at(root, ending='html')}")
     return "\n".join(lines)
 
 
@@ -96,7 +97,7 @@ def _exhibit_folders(run: Run) -> list[str]:
     targets = run.invocation.targets
     lines = [f"The {name} are in {root}/{name}/, as {formats[name]}." for name in formats if name in targets]
     if targets & {"paper", "inversion"} or (lines and default_paper_files(run)):
-        lines.append(f"The papers' tables and figures are in {root}/paper/.")
+        lines.append(f"The papers' tables and figures are in {paths.PAPER.at(root)}/.")
     if "inversion" in targets:
         lines += inversion_notes(run)
     return lines
@@ -109,7 +110,7 @@ def _exhibits_message(run: Run) -> str:
         from ..._report.clip_counts import unread_so_far
 
         lines = [*unread_so_far(Path(run.audit.root)), *lines]
-    older = existing([f"{run.audit.root}/verdict.json", f"{run.audit.root}/report.html"])
+    older = existing(map(run.audit.path, (paths.VERDICT, paths.REPORT)))
     if older and any(job.rule_name.startswith("show_") and job.rule_name != "show_paper" for job in run.plan.jobs()):
         lines.append(f"{' and '.join(older)} may be older: {run.command('all')} makes the whole audit.")
     return "".join(f"\n{line}" for line in lines)
@@ -125,23 +126,23 @@ def _audit_message(run: Run) -> str:
     why = nothing_compared(verdict, audit.prompted)
     if not _is_verbose():
         return "\n".join(["", *verdict["summary"], *doubts, *_next_steps(run, verdict)])
-    left_out = [f"  left out {root}/tables/not_done.csv  (models generated elsewhere: detection, inversion)"]
+    left_out = [f"  left out {paths.TABLE.at(root, name='not_done')}  (models generated elsewhere: detection, inversion)"]
     lines = [
         "",
         f"The audit '{audit.run}' " + (f"has nothing to compare. {why}" if why else f"is complete{but}."),
-        *([f"  paper    {root}/paper/      (the papers' tables and figures)"] if default_paper_files(run) else []),
-        f"  tables   {root}/tables/     (CSV; the target `tables` adds Markdown and LaTeX)",
-        f"  matches  {root}/tables/matches.csv  (where each sample matches: files and seconds)",
-        f"  figures  {root}/figures/    (PNG, SVG, PDF)",
+        *([f"  paper    {paths.PAPER.at(root)}/      (the papers' tables and figures)"] if default_paper_files(run) else []),
+        f"  tables   {paths.TABLES.at(root)}/     (CSV; the target `tables` adds Markdown and LaTeX)",
+        f"  matches  {paths.TABLE.at(root, name='matches')}  (where each sample matches: files and seconds)",
+        f"  figures  {paths.FIGURES.at(root)}/    (PNG, SVG, PDF)",
         f"  prompts  {root}/prompts/    (captions by how prone they are to trigger memorization: Parquet and a card)",
-        f"  clips    {root}/clips/      (MP4: training video left, sample right)",
-        f"  verdict  {root}/verdict.json",
+        f"  clips    {paths.CLIPS.at(root)}/      (MP4: training video left, sample right)",
+        f"  verdict  {paths.VERDICT.at(root)}",
         *(left_out if audit.from_files else []),
         f"  report   {run.command()} --report {audit.root}/report.zip",
         "",
         *_verbose_lines(verdict),
         *doubts,
-        *([f"\nOpen {root}/report.html"] if Path(audit.root, "report.html").exists() else []),
+        *([f"\nOpen {paths.REPORT.at(root)}"] if paths.REPORT.below(audit.root).exists() else []),
     ]
     return "\n".join(lines)
 
@@ -154,10 +155,10 @@ def _is_verbose() -> bool:
 def _next_steps(run: Run, verdict: Verdict) -> list[str]:
     root = relative(run.audit.root, run.invocation.start_folder)
     if not any(job.rule_name == "write_report" for job in run.plan.jobs()):
-        return [f"The verdict is in {root}/verdict.json"]
-    lines = [f"The papers' tables and figures: {root}/paper/"] if default_paper_files(run) else []
+        return [f"The verdict is in {paths.VERDICT.at(root)}"]
+    lines = [f"The papers' tables and figures: {paths.PAPER.at(root)}/"] if default_paper_files(run) else []
     has_pairs = any(model["content"]["worst"] for model in verdict["models"].values())
-    return [*lines, f"{'Look at the pairs' if has_pairs else 'Read more'}: {root}/report.html"]
+    return [*lines, f"{'Look at the pairs' if has_pairs else 'Read more'}: {paths.REPORT.at(root)}"]
 
 
 def outdated_message(run: Run) -> str:
@@ -172,7 +173,7 @@ def outdated_message(run: Run) -> str:
 
 
 def _stored_verdict(audit: Audit) -> Verdict:
-    return load_verdict(Path(audit.root, "verdict.json"))
+    return load_verdict(paths.VERDICT.below(audit.root))
 
 
 def _verbose_lines(verdict: Verdict) -> list[str]:
@@ -196,7 +197,7 @@ def _early_verdict(run: Run) -> str:
 
 def _repeated_answer(run: Run) -> str:
     """The answer of the finished audit, if it is of this configuration. A run without jobs has checked no result."""
-    path = Path(run.audit.root, "verdict.json")
+    path = paths.VERDICT.below(run.audit.root)
     try:
         made_with = load_verdict(path)["provenance"]["config_sha256"]
     except OSError, ValueError, KeyError, TypeError:

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import suppress
-from pathlib import Path
 
 from ..._config.descriptor_words import DEFAULT_DESCRIPTOR, descriptor_note, network_name
+from ..._run import paths
 from ..run.context import Run
 
 
@@ -22,7 +22,7 @@ def inversion_notes(run: Run, named: str = DEFAULT_DESCRIPTOR) -> Iterator[str]:
         from ..._invmm.check_words import check_lines, probed_sampler, sampler_lines
 
         with suppress(OSError, ValueError, KeyError):  # it has not run, or the run names the damaged file
-            images = pd.read_csv(Path(run.audit.root, "tables/invmm_images.csv"), dtype={"model": str, "image_id": str})
+            images = pd.read_csv(run.audit.path(paths.TABLE, name="invmm_images"), dtype={"model": str, "image_id": str})
             rows = images[images["model"] == name]
             names = rows["image_id"].mask(rows["split"] == "heldout", rows["image_id"] + " (held out)")
             sampler = probed_sampler(rows)

@@ -27,7 +27,7 @@ def printed_tables(audit: Audit) -> list[str]:
 
 
 def kept_printed_tables(audit: Audit, subject: str | None = None) -> list[str]:
-    """Those that are there, on one subject or on all. Other targets keep them up to date with their CSV files."""
+    """Paths of the printed tables that exist, on one subject or on all. Other targets keep them up to date."""
     subjects = _subjects(audit, subject)
     return [path for path in existing(printed_tables(audit)) if TABLES[Path(path).stem].subject in subjects]
 

@@ -118,7 +118,7 @@ def test_stray_files_of_a_folder_are_no_prompts_and_named(tmp_path, captions):
 
 
 def test_the_job_that_reads_a_folder_names_its_stray_files(tmp_path, caplog):
-    from folder_runs import run_of_windows
+    from open_runs import run_of_windows
     from vidmem._audit.stages.read import read_samples
     from vidmem._audit.stages.shard_lists import list_shards
     from vidmem._base.clip_table import clip_table
