@@ -102,7 +102,7 @@ class SyntheticExtraction:
 
 def write_thin_shard(job: Any, extraction: SyntheticExtraction) -> None:
     """Stand for a job of read_videos or flow_videos. Saving the progress of a million videos would take most of a rehearsal."""
-    settings = settings_for(open_run(job), f"corpus-{CORPUS}", kinds_in(dict(job.output.items())))
+    settings = settings_for(open_run(job), f"corpus-{CORPUS}", kinds_in(job.output))
     paths = {group: path for group, path in job.output.items() if path}
     if "descriptors" in paths:
         listing = KeptListing(KEPT_LISTS.below(RESULTS) / CORPUS, job.params.corpus["sources"], job.params.shards)

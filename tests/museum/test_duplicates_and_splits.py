@@ -53,7 +53,7 @@ def test_the_command_of_a_run_with_a_distilled_preset_names_the_preset_to_take(o
     ended = command(folder, *SPLIT[:-1], "descriptors={preset: sscd-distilled-160}")
     assert ended.returncode != 0
     assert "sscd-160" in ended.text.partition("Hint:")[2]
-    assert (contents(folder / RESULTS / "data"), contents(folder / "data")) == before
+    assert (contents(folder / RESULTS / "work/data"), contents(folder / "data")) == before
 
 
 @pytest.mark.slow

@@ -22,6 +22,7 @@ from vidmem._records.verdict import METHOD
 from vidmem._report.verdict_file import read_verdict
 from vidmem._tools.gate.comparison import compare_verdicts
 from vidmem._tools.gate.rows import COLUMNS
+from vidmem._upgrade.layout import todays_name
 from vidmem._video_paper.detection.detectors import load_detector
 
 FIRST, SECOND, THIRD, FOURTH = "c2f3d33", "653d54d", "b8fa1d5", "17c07a6"
@@ -113,7 +114,7 @@ READERS = {
 @pytest.mark.parametrize("kind", READERS)
 def test_a_later_format_is_refused_by_number(root, tmp_path, kind):
     name, read = READERS[kind]
-    path, released, later = tmp_path / name, root / "tests/museum/files" / SECOND / name, FORMATS[kind] + 1
+    path, released, later = tmp_path / todays_name(name), root / "tests/museum/files" / SECOND / name, FORMATS[kind] + 1
     path.parent.mkdir(parents=True, exist_ok=True)
     if path.suffix == ".json":
         path.write_text(json.dumps(json.loads(released.read_text()) | {"format": later}))

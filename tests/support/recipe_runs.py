@@ -144,7 +144,7 @@ def run_windows(project: Path) -> Path:
             "models": {"text-to-video": TRAINED_MODEL},
         },
     }
-    autoencoder = "train/autoencoder/diffusion_pytorch_model.safetensors"
+    autoencoder = "work/train/autoencoder/diffusion_pytorch_model.safetensors"
     targets = [
         autoencoder,
         "work/data/corpus-streamed/0.flows.npy",

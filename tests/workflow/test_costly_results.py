@@ -34,7 +34,10 @@ def audit(project):
 
 
 def state(folder, pattern="results/model/work/data/generated-*/*.frames.npy"):
-    found = {path: (path.read_bytes(), path.stat().st_mtime_ns) for path in folder.glob(pattern)}
+    """The bytes and dates of some files, whether or not a start has moved them into work/."""
+    files = [*folder.glob(pattern)] or folder.glob(pattern.replace("/work/", "/"))
+    names = {path: path.relative_to(folder).as_posix().replace("/work/", "/") for path in files}
+    found = {name: (path.read_bytes(), path.stat().st_mtime_ns) for path, name in names.items()}
     assert found
     return found
 
@@ -123,10 +126,10 @@ def test_an_upgrade_that_changes_a_recipe_stops_the_run(audit, run):
 @pytest.mark.slow
 def test_a_killed_run_that_had_the_order_goes_on_without_it(audit, run):
     edit(audit, "steps: 5", "steps: 2")
-    outdate(map(str, (audit / SAMPLES).parent.glob("0.*")))  # as that run did before its first job
-    before = state(audit, SAMPLES)
+    outdate(map(str, audit.glob("results/museum/data/generated-text/0.*")))  # as that run did before its first job
+    ((before, _),) = state(audit, SAMPLES).values()
     run(audit, *CALL, "--", SAMPLES)
-    assert (audit / SAMPLES).read_bytes() != before[audit / SAMPLES][0]
+    assert (audit / SAMPLES).read_bytes() != before
 
 
 @pytest.mark.slow
@@ -134,7 +137,8 @@ def test_the_finished_part_of_an_interrupted_job_is_kept(audit, run):
     run(audit, *CALL, "--force", "--", SAMPLES)
     for path in (audit / SAMPLES).parent.glob("0.*"):
         path.unlink()
-    unpack(MUSEUM / "unfinished/c2e243a0.tar.xz", audit)
+    unpack(MUSEUM / "unfinished/c2e243a0.tar.xz", audit / "killed")
+    shutil.copytree(audit / "killed/results/museum/data", audit / "results/museum/work/data", dirs_exist_ok=True)
     before = state(audit, "results/museum/work/data/generated-text/parts/*")
     edit(audit, "steps: 5", "steps: 2")
     assert REFUSAL in run(audit, *CALL, "--", SAMPLES, check=False).text

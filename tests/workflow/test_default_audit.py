@@ -37,7 +37,7 @@ def test_edits_and_content_twins_are_told_from_unrelated_clips():
 
 def test_the_descriptors_of_a_gpu_audit_leave_the_verdicts_on_the_controls(sscd):
     """Middle frames of edited clips against those of all their originals, by ONNX Runtime and by torch."""
-    data = ROOT / "results/default/data"
+    data = ROOT / "results/default/work/data"
     controls = pd.read_parquet(data / "controls-default/0.clips.parquet").query("control in ('crop', 'reencode')")
     stems = [path.with_suffix("").with_suffix("") for path in sorted(data.glob("*/*.clips.parquet"))]
     frames = Frames([f"{stem}.clips.parquet" for stem in stems], [f"{stem}.frames.npy" for stem in stems])

@@ -12,7 +12,7 @@ import yaml
 from small_data import write_clip
 
 CALL = ("--configfile", "own.yaml", "--cores", "1")
-DATA = "results/own/data"
+DATA = "results/own/work/data"
 TARGETS = (f"{DATA}/generated-text/0.clips.parquet", f"{DATA}/generated-made/0.clips.parquet",
            f"{DATA}/corpus-own/shards-content.json")  # fmt: skip
 READER = "workflow_scripts/vidmem/_inputs/video/decode.py"

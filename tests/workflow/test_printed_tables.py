@@ -1,18 +1,42 @@
 """Every printed table of an audit can stand in a paper."""
 
 import re
+import shutil
 
 import pytest
 
-from vidmem._report.exhibits.catalogue import TABLES
+from vidmem._report.exhibits.catalogue import PRINTED_TABLES, TABLES
 from vidmem._report.exhibits.table_layouts import LAYOUTS
+from workflow_helpers import SMOKE
 
 
 @pytest.fixture(scope="module")
-def pages(smoke):
-    found = {path.stem: path.read_text(encoding="utf-8") for path in (smoke[0] / "results/smoke/tables").glob("*.md")}
+def printed(smoke, run, tmp_path_factory):
+    """A copy of the smoke audit after the target `tables`, and what that printed."""
+    folder = shutil.copytree(smoke[0], tmp_path_factory.mktemp("printed") / "project", symlinks=True)
+    return folder, run(folder, "--cores", "2", *SMOKE, "--", "tables").text
+
+
+@pytest.fixture(scope="module")
+def pages(printed):
+    found = {path.stem: path.read_text(encoding="utf-8") for path in (printed[0] / "results/smoke/tables").glob("*.md")}
     assert len(found) > 10
     return found
+
+
+def test_an_audit_writes_csv_and_the_target_tables_adds_the_other_forms(smoke, printed):
+    of_audit, tables = (folder / "results/smoke/tables" for folder in (smoke[0], printed[0]))
+    assert {path.suffix for path in of_audit.iterdir()} == {".csv", ".parquet"}
+    for table in of_audit.glob("*.csv"):
+        assert (tables / table.name).stat().st_mtime_ns == table.stat().st_mtime_ns, "no table was computed again"
+        forms = [(tables / table.name).with_suffix(ending) for ending in (".md", ".tex")]
+        assert [form.exists() and form.stat().st_size > 100 for form in forms] == [table.stem in PRINTED_TABLES] * 2, table
+
+
+@pytest.mark.parametrize("target", ["all", "figures"])
+def test_printed_tables_follow_their_csv_files(printed, run, target):
+    ended = run(printed[0], "-n", "--cores", "1", "--quiet", "host", *SMOKE, "--forcerun", "show_calibration", "--", target)
+    assert re.findall(r"output: results/smoke/tables/(\w+)\.md", ended.text) == ["calibration"]
 
 
 def rows_of(page):

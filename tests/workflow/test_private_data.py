@@ -159,7 +159,7 @@ def test_guesses_are_stored_only_with_a_run_that_has_begun(places, monkeypatch):
     (places.data / "run").mkdir()
     assert guess("of a command") == []
     RunFolder(places.data / "run").begin()
-    assert guess("of a command") == [f"{SECRET}/run/guesses"]
+    assert guess("of a command") == [f"{SECRET}/run/work/guesses"]
 
 
 def test_an_audit_leaves_only_features_and_no_decoded_frames_in_its_results(places, weights, run):

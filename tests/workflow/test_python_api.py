@@ -101,7 +101,7 @@ def test_a_script_can_go_by_memorized_samples_and_state_their_sources(folder):
     words = ["content", "--training", "clips", "--generated", "samples", "--name", "sources", *QUICK, "--fail-on-memorized"]
     refused = command(folder, *words, "--sources", "folders")
     assert (refused.returncode, "by their folders" in refused.stderr) == (1, True)
-    assert not (folder / "results/sources/data").exists()
+    assert not (folder / "results/sources/work/data").exists()
     ended = command(folder, "content", "results/sources/audit.yaml", *words[7:], "--sources", r"^(\w{3})m", "--json")
     assert ended.returncode == 3, ended.stderr[-2000:]
     assert {match["training_source"] for match in json.loads(ended.stdout)["copies"]} == {"fil", HOSTILE}

@@ -68,7 +68,7 @@ STAGES = {
     "probe_model": Stage(
         "windows", COMPUTED, ["work/inversion/stills/membership.parquet", "work/inversion/stills/chance.parquet"]
     ),
-    "train_autoencoder": Stage("windows", COMPUTED, ["train/autoencoder/*"]),
+    "train_autoencoder": Stage("windows", COMPUTED, ["work/train/autoencoder/*"]),
     "train_model": Stage("windows", COMPUTED, ["trained/*/unet/*.safetensors"]),
     "read_videos": Stage("whole", COMPUTED, ["work/data/corpus-tiny/0.clips.parquet", "work/data/corpus-tiny/0.descriptors.*"]),
     "read_samples": Stage(
@@ -106,7 +106,7 @@ def outputs_of(stage: Stage, results: Path) -> dict[str, dict]:
         paths = sorted(results.glob(pattern))
         assert paths, f"Expected files {pattern} in {results}"
         for path in paths:
-            outputs[path.relative_to(results).as_posix()] = file_fingerprints(path)
+            outputs[path.relative_to(results).as_posix().removeprefix("work/")] = file_fingerprints(path)
     return outputs
 
 

@@ -137,4 +137,4 @@ def test_bad_regions_are_told_before_the_first_job(audit, run, changes, words):
     result = run(folder, "--cores", "1", "--configfile", "bad.yaml", check=False)
     assert result.returncode == 1
     assert all(word in result.text for word in words[1:] or words)
-    assert not (folder / "results/bad/data").exists()
+    assert not (folder / "results/bad/work/data").exists()

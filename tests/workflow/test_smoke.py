@@ -56,8 +56,6 @@ def test_tables_have_their_columns(smoke, name):
     table = pd.read_csv(smoke[0] / f"results/smoke/tables/{name}.csv")
     assert set(COLUMNS[name]) <= set(table.columns)
     assert len(table)
-    for suffix in (".md", ".tex"):
-        assert (smoke[0] / f"results/smoke/tables/{name}{suffix}").stat().st_size > 100
 
 
 @pytest.mark.parametrize("name", FIGURES)

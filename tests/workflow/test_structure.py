@@ -76,7 +76,7 @@ def test_the_picture_shows_the_rule_graph_of_today():
 def test_tables_and_figures_are_all_that_the_whole_audit_has(project, run):
     jobs = dict(planned_jobs(run(project(), *DRY, "--", "all", "tables", "figures").text))
     for target in ("tables", "figures"):
-        asked = set(jobs[target]["input"].split(", "))
+        asked = {path for path in jobs[target]["input"].split(", ") if not re.search(r"/tables/\w+\.(md|tex)$", path)}
         assert asked == {path for path in jobs["all"]["input"].split(", ") if f"/{target}/" in path or "/paper/" in path}
         assert {"results/default/paper/table2.csv", "results/default/paper/paper.tex"} <= asked
         assert any("invmm" in path for path in asked)

@@ -129,7 +129,7 @@ def test_an_audit_uses_the_installed_plugin_and_follows_its_edits(folder):
         return matches.query("generated_file == 'copy.mp4'").groupby("kind")["score"].max().to_dict()
 
     def dates_of_features():
-        data = folder / "results/samples/data"
+        data = folder / "results/samples/work/data"
         files = [*data.glob("corpus-*/*.npy"), *data.glob("generated-*/*.npy")]
         return {file: file.stat().st_mtime_ns for file in files}
 

@@ -47,6 +47,13 @@ def verdict_of(vidmem, name):
     return json.loads((vidmem.folder / "results" / name / "verdict.json").read_text())["models"]["made"]
 
 
+def test_the_folder_shows_its_results(vidmem):
+    assert {path.name for path in (vidmem.folder / "results/made").iterdir()} == {
+        *("report.html", "verdict.json", "metrics.json", "statement.md", "content.txt", "content.json", "content.csv"),
+        *("tables", "figures", "clips", "prompts", "work", "audit.yaml", "inputs.json", ".written.yaml", ".vidmem-run.json"),
+    }
+
+
 def test_the_table_says_where_each_sample_matches(vidmem):
     table = pd.read_csv(vidmem.folder / "results/made/tables/matches.csv")
     assert table.groupby("kind")["generated_file"].nunique().to_dict() == {"content": 4, "motion": 4}

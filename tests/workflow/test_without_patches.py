@@ -97,7 +97,7 @@ def test_without_our_profile_a_newer_script_stops_the_run_before_costly_work(pro
     module = 'module vidmem:\n    snakefile: "Snakefile"\n    config: config\nuse rule * from vidmem as vidmem_*\n'
     (folder / "outer.smk").write_text(module)
     call = ("--workflow-profile", "none", "--snakefile", "outer.smk" if prefix else "Snakefile", *CALL)
-    target = ("--", "results/smoke/data/corpus-tiny/0.clips.parquet")
+    target = ("--", "results/smoke/work/data/corpus-tiny/0.clips.parquet")
     run(folder, *call, *target)
     before = dates_of_data(folder)
     next(folder.glob("workflow_scripts/*/read_corpus.py")).touch()

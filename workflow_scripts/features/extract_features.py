@@ -8,6 +8,5 @@ from vidmem._run.opened import open_run
 
 if "snakemake" in globals():
     snakemake: Any
-    extract_features(
-        open_run(snakemake), snakemake.wildcards.set, snakemake.wildcards.shard, kinds_in(dict(snakemake.output.items()))
-    )
+    kinds = kinds_in(snakemake.output)
+    extract_features(open_run(snakemake), snakemake.wildcards.set, snakemake.wildcards.shard, kinds)

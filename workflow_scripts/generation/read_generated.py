@@ -8,6 +8,5 @@ from vidmem._run.opened import open_run
 
 if "snakemake" in globals():
     snakemake: Any
-    read_samples(
-        open_run(snakemake), snakemake.wildcards.model, snakemake.wildcards.shard, kinds_in(dict(snakemake.output.items()))
-    )
+    kinds = kinds_in(snakemake.output)
+    read_samples(open_run(snakemake), snakemake.wildcards.model, snakemake.wildcards.shard, kinds)

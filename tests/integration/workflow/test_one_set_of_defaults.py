@@ -71,8 +71,8 @@ def settings(config):
 
 def store_results(*folders):
     for folder in folders:
-        Path("results/mine/data", folder).mkdir(parents=True)
-        Path("results/mine/data", folder, "0.clips.parquet").touch()
+        Path("results/mine/work/data", folder).mkdir(parents=True)
+        Path("results/mine/work/data", folder, "0.clips.parquet").touch()
 
 
 @pytest.mark.parametrize(

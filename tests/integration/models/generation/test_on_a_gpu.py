@@ -115,7 +115,7 @@ def test_a_new_audit_takes_its_gpus_and_keeps_its_layout(tmp_path, monkeypatch):
 
     assert [laid_out(gpus) for gpus in (0, 1, 4)] == [(0, None), (1, "auto-288-gpu"), (4, "auto-288-gpu")]
     assert laid_out(4, descriptors={"preset": "sscd-160"}) == (4, "sscd-160")
-    (tmp_path / "results/r/data").mkdir(parents=True)
+    (tmp_path / "results/r/work/data").mkdir(parents=True)
     assert laid_out(4) == (0, None)
     (tmp_path / "results/r/work/sharding.json").write_text('{"gpus": 4}')
     assert laid_out(0) == laid_out(8) == (4, "auto-288-gpu")

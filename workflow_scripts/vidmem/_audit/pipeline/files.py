@@ -58,9 +58,9 @@ def extract_shard(videos: Iterable[Video], settings: Settings, paths: Mapping[st
     save_shard(extract(videos, settings, kinds_in(paths)), settings, paths, size)
 
 
-def kinds_in(groups: Collection[str]) -> list[str]:
-    """The kinds of features that some groups of LISTED_SHARDS hold."""
-    return [kind for kind, group in (("content", "descriptors"), ("motion", "flows")) if group in groups]
+def kinds_in(files: Mapping[str, Any]) -> list[str]:
+    """The kinds of features that some files hold, given by their groups of LISTED_SHARDS. An empty path holds nothing."""
+    return [kind for kind, group in (("content", "descriptors"), ("motion", "flows")) if files.get(group)]
 
 
 def save_shard(found: Extracted, settings: Settings, paths: Mapping[str, Any], size: Sequence[int] = ()) -> None:
