@@ -17,7 +17,6 @@ from vidmem._workflow.run.targets import (
     experiment_files,
     figure_files,
     files_of_both_papers,
-    kept_printed_tables,
     outlived_figures,
     printed_tables,
     table_files,
@@ -80,7 +79,6 @@ rule all:
         table_files(audit),
         figure_files(this_run),
         outlived_figures(this_run),
-        kept_printed_tables(audit),
         audit.each(paths.CLIP_INDEX, model=audit.models),
         audit.each(paths.PLAYABLE_CLIP, model=audit.models, rank=CLIP_RANKS),
         audit.indexes,
@@ -94,7 +92,6 @@ rule all:
 rule paper:
     input:
         with_document(audit, files_of_both_papers(audit)),
-        kept_printed_tables(audit, "inversion"),  # the job of InvMM's exhibits makes these tables, too
         hooks.trigger_if_needed,
 
 
@@ -111,7 +108,6 @@ rule figures:
         with_document(audit, default_paper_files(this_run)),
         figure_files(this_run),
         outlived_figures(this_run),
-        kept_printed_tables(audit),
         hooks.trigger_if_needed,
 
 
@@ -120,7 +116,6 @@ rule inversion:
         with_document(audit, experiment_files(audit)),
         table_files(audit, "inversion"),
         figure_files(this_run, "inversion"),
-        kept_printed_tables(audit, "inversion"),
         hooks.trigger_if_needed,
 
 

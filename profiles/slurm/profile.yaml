@@ -30,7 +30,8 @@ default-resources:
 __use_yte__: true
 __definitions__:
   - import os, sys
-  - from importlib.metadata import version
+  - from importlib.metadata import distributions
+  - plugins = [found.version for found in distributions(name="snakemake-executor-plugin-slurm")]
   - flow = next((after for word, after in zip(sys.argv, sys.argv[1:]) if word in ("-s", "--snakefile")), "Snakefile")
   - library = os.path.join(os.path.dirname(os.path.abspath(flow)), "workflow_scripts")
   - loggers = None
@@ -47,6 +48,6 @@ __definitions__:
             "Hint: copy vidmem's configs/your-model.yaml and fill it in; `vidmem init config/config.yaml` makes the copy"
         )
 # Jobs of one rule that are ready together, and ask for the same, are a job array. That needs the tested version of the plugin.
-slurm-array-jobs: ?"all" if version("snakemake-executor-plugin-slurm").startswith("2.8.") else None
+slurm-array-jobs: ?"all" if plugins and plugins[0].startswith("2.8.") else None
 # vidmem's logger plugin, if it lies beside the Snakefile. It shows each answer as soon as it is there.
 logger: ?loggers

@@ -16,7 +16,7 @@ from vidmem._base.run_marks import is_run
 from vidmem._run import paths
 from vidmem._run.door import RunFolder, lock_of
 from vidmem._upgrade import moved_run
-from vidmem._upgrade.layout import former_entries
+from vidmem._upgrade.layout import former_entries, former_path, todays_name
 
 ROOT = Path("results/museum")
 
@@ -99,12 +99,30 @@ def test_the_next_start_finishes_a_killed_move(stored, step, monkeypatch):
     assert files_in(fresh) == whole
 
 
-def test_a_relative_link_to_another_disk_still_leads_there(stored):
-    shutil.move(ROOT / "data", stored / "disk")
-    (ROOT / "data").symlink_to("../../disk")
+@pytest.mark.parametrize("name", ["data", "data/generated-text"])
+def test_a_relative_link_to_another_disk_still_leads_there(stored, name):
+    shutil.move(ROOT / name, stored / "disk")
+    (ROOT / name).symlink_to(os.path.relpath("disk", (ROOT / name).parent))
     RunFolder(ROOT)
-    assert paths.DATA.below(ROOT).resolve() == (stored / "disk").resolve()
+    assert (ROOT / "work" / name).resolve() == (stored / "disk").resolve()
     assert not os.path.lexists(ROOT / "data")
+
+
+def test_the_folder_of_an_inversion_keeps_the_folders_of_the_user(tmp_path):
+    unpack(MUSEUM / f"inversions/{LAST_RELEASE}.tar.xz", tmp_path)
+    out = tmp_path / "results/inverted"
+    for name in ("logs", "models", "data"):
+        (out / name).mkdir()
+    RunFolder(out)
+    assert {path.name for path in (out / "work").iterdir()} == {"inversions", "model.json", "weights.json", "loading.json"}
+    assert all((out / name).is_dir() for name in ("logs", "models", "data"))
+
+
+def test_the_move_leads_to_every_working_file_of_today():
+    """Whoever moves one in _run/paths.py must also tell _upgrade/layout.py where it lay."""
+    working = [path for path in vars(paths).values() if isinstance(path, paths.RunPath) and path.name.startswith("work/")]
+    unreached = [path for path in working if todays_name(former_path(path).name) != path.name]
+    assert unreached == [paths.PROMPT_TABLES, paths.TABLE_TEXTS]  # a folder whose files move one by one, and a new file
 
 
 def test_files_of_the_user_in_work_are_never_replaced(stored):

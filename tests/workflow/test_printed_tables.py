@@ -33,10 +33,16 @@ def test_an_audit_writes_csv_and_the_target_tables_adds_the_other_forms(smoke, p
         assert [form.exists() and form.stat().st_size > 100 for form in forms] == [table.stem in PRINTED_TABLES] * 2, table
 
 
-@pytest.mark.parametrize("target", ["all", "figures"])
-def test_printed_tables_follow_their_csv_files(printed, run, target):
-    ended = run(printed[0], "-n", "--cores", "1", "--quiet", "host", *SMOKE, "--forcerun", "show_calibration", "--", target)
-    assert re.findall(r"output: results/smoke/tables/(\w+)\.md", ended.text) == ["calibration"]
+def test_printed_tables_follow_their_csv_files_also_after_they_were_put_aside(printed, run):
+    tables = printed[0] / "results/smoke/tables"
+    before = {name: (tables / name).read_text(encoding="utf-8") for name in ("corpus_status.md", "corpus_motion.tex")}
+    (tables / "corpus_status.md").write_text("stale")
+    for ending in ("md", "tex"):
+        (tables / f"corpus_motion.{ending}").rename(tables / f"outdated-corpus_motion.{ending}")
+    run(printed[0], "--cores", "1", *SMOKE, "--force", "--", "results/smoke/tables/corpus_status.csv")
+    assert {name: (tables / name).read_text(encoding="utf-8") for name in before} == before
+    for file in tables.glob("outdated-*"):
+        file.unlink()
 
 
 def rows_of(page):

@@ -74,7 +74,7 @@ def upgrade_run(root: Path, other_name: str) -> None:
     with _holding_lock(root, other_name):
         check_room_for_move(root)
         try:
-            save_json(root / MARK, record | {"format": 1})  # half of its files would not show that it is a run
+            save_json(root / MARK, record | {"format": 1})  # first, so that a half-moved folder is still known as a run
             move_run(root)
             save_json(root / MARK, record | {"format": FORMATS["run"]})
         except OSError as error:

@@ -52,7 +52,7 @@ class OpenRun:
         given_device: 'cpu' or 'cuda'; '' for a job, which claims its device when it first needs one.
         stays_open: whether further samples will follow, so that all networks stay loaded.
         shared: what `once` has opened.
-        computed: see Results. Whoever changes the baseline empties it.
+        computed: what the answers have computed of the corpus and the baseline. A new baseline must empty it.
     """
 
     audit: Audit

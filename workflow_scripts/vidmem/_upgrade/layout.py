@@ -8,12 +8,14 @@ from pathlib import Path
 from .._run import paths
 from .._run.paths import RunPath
 
-MOVED = (
+OF_THE_WORKFLOW = (
     *("sharding.json", "logs", "benchmarks", "lists", "guesses", "extracted", "decoded", "follow", "followed.json"),
     *("corpora", "models", "curation", "data", "background", "index", "matches", "segments", "verified", "regions", "pairs"),
     *("slices", "negatives", "negatives-motion", "scores", "thresholds.json", "findings.parquet", "detection/tables"),
-    *("inversion", "train", "duplicates", "collection", "inversions", "model.json", "weights.json", "loading.json"),
+    *("inversion", "train", "duplicates", "collection"),
 )
+OF_INVERT = ("inversions", "model.json", "loading.json", "weights.json")
+MOVED = (*OF_THE_WORKFLOW, *OF_INVERT)
 """The files and folders that lie in `work` today, under the same names."""
 PROMPT_TABLES = "prompts/*.parquet"
 """These have moved, too, except for the curated prompts."""
@@ -56,6 +58,13 @@ def stored_files(root: Path, path: RunPath) -> list[Path]:
 
 
 def former_entries(root: Path) -> list[str]:
-    """The names of the files and folders of a run that still have to move."""
-    tables = (file.relative_to(root).as_posix() for file in sorted(root.glob(PROMPT_TABLES)))
-    return [name for name in (*MOVED, *tables) if todays_name(name) != name and (root / name).exists(follow_symlinks=False)]
+    """The names of the files and folders of a run that still have to move.
+
+    `vidmem.invert` took any folder, such as the output of a training. There, `logs` and `models` belong to the user.
+    """
+    has_inversion = bool(stored_files(root, paths.INVERT_WEIGHTS)) or paths.INVMM.below(root, ending="json").exists()
+    names = [*OF_INVERT] if has_inversion else []
+    if not has_inversion or stored_files(root, paths.SHARDING):
+        tables = (file.relative_to(root).as_posix() for file in sorted(root.glob(PROMPT_TABLES)))
+        names += [*OF_THE_WORKFLOW, *tables]
+    return [name for name in names if todays_name(name) != name and (root / name).exists(follow_symlinks=False)]

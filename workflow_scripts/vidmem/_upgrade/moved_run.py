@@ -28,10 +28,8 @@ def check_room_for_move(root: Path) -> None:
     """Raise VidmemError if files of the user lie where the working files are to go."""
     work = paths.WORK.below(root)
     taken = [work] if work.exists(follow_symlinks=False) and not work.is_dir() else []
-    for name in former_entries(root):
-        target = root / todays_name(name)
-        if target.exists(follow_symlinks=False) and not _is_relinked(root / name, target):
-            taken.append(target)
+    targets = (root / todays_name(name) for name in former_entries(root))
+    taken += [target for target in targets if target.exists(follow_symlinks=False)]
     if taken:
         raise VidmemError("room for the working files of this run", f"{taken[0]}, which is there", str(root), "move it away")
 
@@ -55,21 +53,23 @@ def move_run(root: Path) -> None:
 def _move_files(root: Path) -> None:
     for name in former_entries(root):
         source, target = root / name, root / todays_name(name)
+        for link in _links_out_of(source):
+            draft = link.with_name(f".{link.name}.link")
+            draft.unlink(missing_ok=True)
+            draft.symlink_to(os.path.realpath(link))
+            draft.replace(link)
         target.parent.mkdir(parents=True, exist_ok=True)
-        if source.is_symlink() and not source.readlink().is_absolute():  # it would point elsewhere from its new folder
-            if not target.is_symlink():
-                target.symlink_to(os.path.relpath(os.path.realpath(source), os.path.realpath(target.parent)))
-            source.unlink()
-        else:
-            source.rename(target)
+        source.rename(target)
         if source.parent != root:
             with suppress(OSError):  # it has results, too
                 source.parent.rmdir()
 
 
-def _is_relinked(source: Path, target: Path) -> bool:
-    """Whether a killed move has made the new link to a folder, and has left the former one."""
-    return source.is_symlink() and target.is_symlink() and os.path.realpath(source) == os.path.realpath(target)
+def _links_out_of(entry: Path) -> list[Path]:
+    """The relative links that lead out of a file or folder, as to a larger disk. After the move they would lead elsewhere."""
+    inside = [] if entry.is_symlink() else entry.rglob("*")
+    relative = (path for path in (entry, *inside) if path.is_symlink() and not path.readlink().is_absolute())
+    return [link for link in relative if not Path(os.path.normpath(link.parent / link.readlink())).is_relative_to(entry)]
 
 
 def _rename_keys(file: Path, moved: Callable[[str], str]) -> None:

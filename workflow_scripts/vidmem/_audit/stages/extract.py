@@ -38,9 +38,9 @@ def feature_files(run: OpenRun, clips: str, shard: str, kinds: Collection[str]) 
     return {group: run.audit.path(path, set=clips, shard=shard) for group, path in groups.items()}
 
 
-def stored_videos(clips: str, frames: str | None, clip_ids: Collection[str] | None = None) -> Iterator[Video]:
+def stored_videos(clip_table: str, frames: str | None, clip_ids: Collection[str] | None = None) -> Iterator[Video]:
     """The usable videos of a clip table, or some of them: from a file of `frames`, and else from the files that it names."""
-    table = usable(load_table(clips))
+    table = usable(load_table(clip_table))
     if clip_ids is not None:
         table = table[table["clip_id"].isin(list(clip_ids))]
     stored = frame_rows(table, frames) if frames else {}
@@ -50,8 +50,8 @@ def stored_videos(clips: str, frames: str | None, clip_ids: Collection[str] | No
             yield Video(row, source)
 
 
-def extract_from_files(clips: str, settings: Settings, files: dict[str, str], job: ShardJob) -> None:
+def extract_from_files(clip_table: str, settings: Settings, files: dict[str, str], job: ShardJob) -> None:
     """Extract the features of a clip table's videos in pieces, from which a killed job goes on."""
-    table = usable(load_table(clips, ["clip_id", "status", "provenance"]))
+    table = usable(load_table(clip_table, ["clip_id", "status", "provenance"]))
     keys = {clip_id: ascii(Recording.of_provenance(about)) for clip_id, about in zip(table["clip_id"], table["provenance"])}
-    ResumedShard(job, keys, settings, files).extract(lambda clip_ids: stored_videos(clips, None, clip_ids))
+    ResumedShard(job, keys, settings, files).extract(lambda clip_ids: stored_videos(clip_table, None, clip_ids))

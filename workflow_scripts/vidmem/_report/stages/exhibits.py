@@ -10,6 +10,8 @@ from ..._run import paths
 from ..._run.opened import OpenRun
 from ..exhibits.catalogue import module_of
 from ..exhibits.run import Run
+from ..exhibits.table_files import save_printed
+from .printed_tables import is_printed
 
 
 def make_exhibits(run: OpenRun, subject: str) -> None:
@@ -18,3 +20,6 @@ def make_exhibits(run: OpenRun, subject: str) -> None:
     with scans_of(run):
         import_module("vidmem." + module_of(subject).replace("/", ".")).make(exhibits)
     save_json(run.path(paths.TABLE_TEXTS, subject=subject), {name: one.to_json() for name, one in exhibits.printed.items()})
+    for name, exhibit in exhibits.printed.items():
+        if is_printed(run.audit.root, name):
+            save_printed(run.path(paths.TABLE, name=name), exhibit)

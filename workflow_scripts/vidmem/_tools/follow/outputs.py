@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Mapping
 from functools import partial
 from pathlib import Path
@@ -13,10 +12,11 @@ from ..._config.schema import Config
 from ..._inputs.video.files import state_of
 from ..._records.verdict import Verdict
 from ..._report.exhibits import calibration, corpus, detection, matches, memorization
-from ..._report.exhibits.catalogue import PAGE_FIGURES, PRINTED_ENDINGS, TABLES, why_empty
+from ..._report.exhibits.catalogue import PAGE_FIGURES, TABLES, why_empty
 from ..._report.exhibits.run import Run
 from ..._report.exhibits.table_files import Exhibit, save_printed
 from ..._report.pages.audit_page import write_report
+from ..._report.stages.printed_tables import is_printed
 from ..._report.statement import save_verdict
 from ..._run import paths
 from ..._run.followed_files import note_followed
@@ -75,7 +75,7 @@ class Outputs:
     def _print_tables(self, printed: Mapping[str, Exhibit]) -> None:
         """Renew the Markdown and LaTeX of the tables that have them from `vidmem tables`, so that they do not go stale."""
         for name, exhibit in printed.items():
-            if any(map(os.path.exists, paths.PRINTED_TABLE.each(self.root, name=name, ending=PRINTED_ENDINGS))):
+            if is_printed(self.root, name):
                 save_printed(paths.TABLE.below(self.working, name=name), exhibit)
 
     def _publish(self, page: Path) -> None:

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
 from ..._config.audit import Audit, is_prompted
 from ..._config.first_look import is_of_folders
 from ..._config.schema import Config
@@ -24,12 +22,6 @@ def printed_tables(audit: Audit) -> list[str]:
     subjects = _subjects(audit, None)
     names = [name for name in PRINTED_TABLES if TABLES[name].subject in subjects]
     return audit.each(paths.PRINTED_TABLE, name=names, ending=PRINTED_ENDINGS)
-
-
-def kept_printed_tables(audit: Audit, subject: str | None = None) -> list[str]:
-    """Paths of the printed tables that exist, on one subject or on all. Other targets keep them up to date."""
-    subjects = _subjects(audit, subject)
-    return [path for path in existing(printed_tables(audit)) if TABLES[Path(path).stem].subject in subjects]
 
 
 def figure_files(run: Run, subject: str | None = None) -> list[str]:
