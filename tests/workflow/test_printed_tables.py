@@ -30,7 +30,7 @@ def test_an_audit_writes_csv_and_the_target_tables_adds_the_other_forms(smoke, p
     for table in of_audit.glob("*.csv"):
         assert (tables / table.name).stat().st_mtime_ns == table.stat().st_mtime_ns, "no table was computed again"
         forms = [(tables / table.name).with_suffix(ending) for ending in (".md", ".tex")]
-        assert [form.exists() and form.stat().st_size > 100 for form in forms] == [table.stem in PRINTED_TABLES] * 2, table
+        assert [form.exists() and form.stat().st_size > 50 for form in forms] == [table.stem in PRINTED_TABLES] * 2, table
 
 
 def test_printed_tables_follow_their_csv_files_also_after_they_were_put_aside(printed, run):

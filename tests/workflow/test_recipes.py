@@ -78,7 +78,7 @@ STAGES = {
         "whole", COMPUTED, ["work/curation/tiny/sample.npy", "work/curation/tiny/pooled/*", "work/curation/tiny/links/*"]
     ),
     "compare_captions": Stage(
-        "whole", COPIED, ["work/curation/tiny/*.parquet", "work/curation/tiny/captions/*", "prompts/signals-*"]
+        "whole", COPIED, ["work/curation/tiny/*.parquet", "work/curation/tiny/captions/*", "work/prompts/signals-*"]
     ),
     "flow_videos": Stage("whole", FLOW, ["work/data/*/0.flows.*"]),
 }

@@ -133,7 +133,10 @@ def test_the_jobs_of_a_run_share_pixels_in_its_folder(tmp_path):
         return fill([1], are_frames=True)
 
     assert [contextvars.Context().run(job, run) for run in ("one", "one", "other")] == [[1], [], [1]]
-    assert sorted(path.relative_to(tmp_path).as_posix() for path in tmp_path.glob("*/*")) == ["one/decoded", "other/decoded"]
+    assert sorted(path.relative_to(tmp_path).as_posix() for path in tmp_path.glob("*/work/*")) == [
+        "one/work/decoded",
+        "other/work/decoded",
+    ]
 
 
 def test_what_was_used_least_recently_goes_first(tmp_path, monkeypatch):

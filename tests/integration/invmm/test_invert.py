@@ -309,7 +309,10 @@ def test_inversions_that_had_the_empty_prompt_for_a_missing_caption_go_on(comman
     monkeypatch.setattr("vidmem._invmm.method.chance.SAMPLES", 1)
     first = vidmem.invert("clips", saved("WanPipeline"), mode="empty", progress=False, **keys)
     monkeypatch.setattr(Inverter, "_advance", lambda _: pytest.fail("it was inverted again"))
-    for removed in ((), ("invmm.json", "inversions/*.checks.json")):  # a finished run, and a stopped one of the last release
+    for removed in (
+        (),
+        ("invmm.json", "work/inversions/*.checks.json"),
+    ):  # a finished run, and a stopped one of the last release
         for file in [file for pattern in removed for file in Path("out").glob(pattern)]:
             file.unlink()
         again = vidmem.invert("clips", saved("WanPipeline"), progress=False, **keys)

@@ -68,7 +68,7 @@ def test_an_inversion_of_another_device_is_resumed_and_one_of_another_default_is
     stored = {path: path.read_bytes() for path in ROOT.glob("work/inversions/*")}
     monkeypatch.setattr(engine.Inverter, "_identities", of_another_plan)
     status, said = invert("chelsea.png")
-    assert (status, "another --name" in said, "delete results/one/inversions" in said) == (2, True, True)
+    assert (status, "another --name" in said, "delete results/one/work/inversions" in said) == (2, True, True)
     assert {path: path.read_bytes() for path in ROOT.glob("work/inversions/*")} == stored
 
 
@@ -76,7 +76,7 @@ def test_a_locked_run_and_a_folder_of_the_user_are_refused(invert, root):
     with hold_locks({Path(f"{ROOT}.lock"): ""}):
         assert "no other run" in invert("chelsea.png", *QUICK)[1]
     ROOT.mkdir()
-    (ROOT / "work/model.json").write_text("mine")
+    (ROOT / "model.json").write_text("mine")
     assert "results/one/model.json" in invert("chelsea.png", *QUICK)[1]
     refused(lambda: vidmem.invert("chelsea.png", root / "reference_models/unconditional-image", out=ROOT), "another out")
     assert [path.read_text() for path in ROOT.iterdir()] == ["mine"]

@@ -28,7 +28,7 @@ def enter_run(log: Path) -> Path | None:
 def temporary_folder() -> tempfile.TemporaryDirectory[str]:
     """A folder for a block: with the run in a job, and else in TMPDIR."""
     if folder := _FOLDER.get():
-        folder.mkdir(exist_ok=True)
+        folder.mkdir(parents=True, exist_ok=True)
     return tempfile.TemporaryDirectory(dir=folder, ignore_cleanup_errors=True)
 
 

@@ -125,7 +125,9 @@ def test_work_goes_on_when_no_further_thread_starts(monkeypatch, most):
 
 
 BROAD = re.compile(r"\b(Exception|OSError|RuntimeError|MemoryError|FFmpegError|FAULTS|cv2\.error|ArrowException)\b")
-CHECKS = re.compile(r"raise_if_machine_fault|raise_unless_damage|_check_machine|can_allocate|raise$|raise VidmemError", re.M)
+CHECKS = re.compile(
+    r"raise_if_machine_fault|raise_unless_damage|_check_machine|can_allocate|raise$|raise (VidmemError|NotFetched)", re.M
+)
 RECORD_NOTHING = {
     "_inputs/datasets/items/guesses.py",
     "_inputs/listing/kept_listing.py",
@@ -135,7 +137,7 @@ RECORD_NOTHING = {
     "_audit/extract/plain_pictures.py",
 }
 """Modules whose handlers guard files of our own, and give no file a status."""
-STEPS = [f"_audit/{name}" for name in "align extract search verify calibrate decide footage keeping pipeline".split()]
+STEPS = [f"_audit/{name}" for name in "align extract search verify calibrate decide footage keeping pipeline stages".split()]
 STEPS += ["_inputs/video", "_inputs/datasets", "_inputs/listing", "_metrics", "_video_paper/method"]
 STEPS += ["_tools/duplicates", "_tools/split", "_tools/gate"]
 READ_FOOTAGE = [*(f"{package}/**/*.py" for package in STEPS), "_base/folder_walk.py", "_report/*.py"]

@@ -63,7 +63,7 @@ def test_a_stated_rate_replaces_the_assumed_one_and_finished_jobs_replace_both(s
     del config["motion"]["search"]
     assert priced(config, tmp_path, "flow_videos").gpu_s == pytest.approx(10.7e6 * (18 * 8 - 1) / 50, rel=0.01)
     assert priced(config, tmp_path, "generate_clips").gpu_s > 1000 * 250 * 2.0
-    folder = tmp_path / "paper-video/benchmarks/flow_videos"
+    folder = tmp_path / "paper-video/work/benchmarks/flow_videos"
     folder.mkdir(parents=True)
     (folder / f"corpus-{WEBVID}.7.tsv").write_text("s\n90000\n")
     assert priced(config, tmp_path, "flow_videos").seconds.high == pytest.approx(90000 * config["shards"], rel=0.01)

@@ -320,7 +320,7 @@ def test_what_a_record_names_is_looked_for_again(audit, tmp_path):
     assert lost_files(record, tmp_path / "hub") == []
     (part / "unet/config.json").unlink()
     assert lost_files(record, tmp_path / "hub") == ["adapter/unet/config.json"]
-    (tmp_path / "results/mine/models").mkdir(parents=True)
+    (tmp_path / "results/mine/work/models").mkdir(parents=True)
     (tmp_path / "results/mine/work/models/net.json").write_text(json.dumps(record))
     assert [need.state for need in audit("Models", net=place)] == ["here"]
     for path in sorted(held.rglob("*"), reverse=True):

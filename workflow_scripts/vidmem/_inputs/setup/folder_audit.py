@@ -452,7 +452,7 @@ def has_results(root: Path) -> bool:
         if answers := paths.VERDICT.find(root) + paths.CONTENT.find(root, ending="json"):
             models = (model for path in answers for model in load_verdict(path)["models"].values())
             return any(model["content"]["share"] is not None for model in models) or paths.MODEL_RECORDS.below(root).exists()
-    return any(paths.SHARD_FILE.find(folder) for folder in (root, paths.FOLLOW.below(root)))
+    return any((paths.SET / "*").find(folder) for folder in (root, paths.FOLLOW.below(root)))
 
 
 def _check_same(file: Path, stored: _Keys, settings: _Keys) -> None:

@@ -22,7 +22,7 @@ def inversion_notes(run: Run, named: str = DEFAULT_DESCRIPTOR) -> Iterator[str]:
         from ..._invmm.check_words import check_lines, probed_sampler, sampler_lines
 
         with suppress(OSError, ValueError, KeyError):  # it has not run, or the run names the damaged file
-            images = pd.read_csv(run.audit.path(paths.TABLE, name="invmm_images"), dtype={"model": str, "image_id": str})
+            images = pd.read_csv(paths.TABLE.below(run.audit.root, name="invmm_images"), dtype={"model": str, "image_id": str})
             rows = images[images["model"] == name]
             names = rows["image_id"].mask(rows["split"] == "heldout", rows["image_id"] + " (held out)")
             sampler = probed_sampler(rows)

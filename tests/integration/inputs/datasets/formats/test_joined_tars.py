@@ -135,7 +135,7 @@ def test_a_tar_is_unpacked_once_whether_it_fits_the_limit_or_not(tmp_path, monke
     calls, unpacked = [], archives.unpacked
     monkeypatch.setattr(archives, "unpacked", lambda *given: calls.append(1) or unpacked(*given))
     monkeypatch.setattr(guesses, "WORTH_S", 0)
-    monkeypatch.setenv(guesses.FOLDER, str(tmp_path / "run/guesses"))
+    monkeypatch.setenv(guesses.FOLDER, str(tmp_path / "run/work/guesses"))
     RunFolder(tmp_path / "run").begin()
     (path := tmp_path / "a.tgz").write_bytes(gzip.compress(tar([0, 1])))
     for _ in range(3):
