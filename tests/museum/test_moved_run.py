@@ -108,6 +108,15 @@ def test_a_relative_link_to_another_disk_still_leads_there(stored, name):
     assert not os.path.lexists(ROOT / "data")
 
 
+def test_a_model_that_was_trained_into_the_run_stays(stored):
+    """configs/detection-study.yaml has such a `train.output`."""
+    (trained := ROOT / "models/text-to-video/model_index.json").parent.mkdir()
+    trained.write_text("{}")
+    RunFolder(ROOT)
+    assert [path for path in (ROOT / "models").rglob("*") if path.is_file()] == [trained]
+    assert paths.MODEL_RECORD.below(ROOT, model="text").is_file()
+
+
 def test_the_folder_of_an_inversion_keeps_the_folders_of_the_user(tmp_path):
     unpack(MUSEUM / f"inversions/{LAST_RELEASE}.tar.xz", tmp_path)
     out = tmp_path / "results/inverted"
@@ -122,7 +131,7 @@ def test_the_move_leads_to_every_working_file_of_today():
     """Whoever moves one in _run/paths.py must also tell _upgrade/layout.py where it lay."""
     working = [path for path in vars(paths).values() if isinstance(path, paths.RunPath) and path.name.startswith("work/")]
     unreached = [path for path in working if todays_name(former_path(path).name) != path.name]
-    assert unreached == [paths.PROMPT_TABLES, paths.TABLE_TEXTS]  # a folder whose files move one by one, and a new file
+    assert unreached == [paths.MODEL_RECORDS, paths.PROMPT_TABLES, paths.TABLE_TEXTS]  # files that move one by one; a new one
 
 
 def test_files_of_the_user_in_work_are_never_replaced(stored):

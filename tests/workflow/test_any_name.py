@@ -7,6 +7,7 @@ import pytest
 import vidmem
 from command_calls import snakemake_call
 from hostile_names import FOLDERS
+from printed_tables import with_printed_tables
 from trainer_folders import fill, view
 from vidmem._report.exhibits.undrawn import is_drawn
 
@@ -32,7 +33,7 @@ def test_the_audit_is_planned(call, run, tmp_path):
 def test_every_copy_is_named_by_its_file(call, run, tmp_path):
     run(tmp_path, *call)
     (verdict,) = tmp_path.glob("results/*/verdict.json")
-    result = vidmem.load_results(verdict.parent)
+    result = vidmem.load_results(with_printed_tables(verdict.parent))
     assert result.copies[["generated_file", "training_file"]].to_numpy().tolist() == [[FILE, FILE]] * len(FOLDERS)
     assert "out &lt;sks&gt;" in (result.path / "report.html").read_text()
     assert {*map(is_drawn, result.path.glob("figures/*.png"))} == {True}

@@ -11,6 +11,7 @@ import yaml
 
 from command_calls import snakemake_call
 from long_videos import seconds, write
+from printed_tables import with_printed_tables
 
 pytestmark = pytest.mark.slow
 TRAINING = {
@@ -99,7 +100,8 @@ def test_the_answer_compares_the_same_pairs_and_says_so(folder):
     assert matches["score"].tolist() == pytest.approx(pairs.loc[matches["query"], "ofs_unfiltered"].tolist(), abs=1e-4)
     for name in ("printed.txt", "results/pairs/statement.md", "results/pairs/report.html"):
         assert "Nothing else was searched by motion" in " ".join((folder / name).read_text().split()), name
-    assert "only with its best match by content" in (folder / "results/pairs/tables/calibration.md").read_text()
+    tables = with_printed_tables(folder / "results/pairs") / "tables"
+    assert "only with its best match by content" in (tables / "calibration.md").read_text()
     verdict = json.loads((folder / "results/pairs/verdict.json").read_text())["models"]["mine"]
     assert verdict["training"]["n_compared"] == len(TRAINING)
     assert "n_without_motion" not in verdict["coverage"]["training"]
@@ -125,7 +127,7 @@ def test_labels_give_table_1_and_only_their_new_video_gets_flow(folder, run):
     audit(run, folder, "paper", labels={"file": "labels.csv"})
     table = pd.read_csv(folder / "results/pairs/paper/table1.csv")
     assert table[["truth", "n_positive", "n_negative", "auc"]].drop_duplicates().to_numpy().tolist() == [["labels", 1, 1, 1]]
-    logs = "".join(path.read_text() for path in (folder / "results/pairs/logs").rglob("*.log"))
+    logs = "".join(path.read_text() for path in (folder / "results/pairs/work/logs").rglob("*.log"))
     assert sum(map(int, re.findall(r"[1-9] items are taken from earlier jobs, and (\d+) are", logs))) == 1
 
 

@@ -8,6 +8,7 @@ import pandas as pd
 import pytest
 import yaml
 
+from printed_tables import with_printed_tables
 from small_data import CAPTIONS, laion, write_clip, write_rows
 from workflow_helpers import ROOT
 
@@ -49,6 +50,7 @@ def test_the_lists_name_a_few_videos_and_these_give_table_2(project, run):
     (row,) = pd.read_csv(root / "paper/table2.csv").itertuples()
     assert (row.label, row.dataset, row.n_prompts) == ("ModelScope", "webvid", 3)
     assert row.n_samples == row.content_n == row.motion_n == row.motion_mismatched_n
+    with_printed_tables(root)
     outputs = ("content.txt", "statement.md", "report.html", "tables/memorization_rates.md", "paper/table2_notes.md")
     for text in (printed, *((root / name).read_text() for name in outputs)):
         assert "(7 of 400 items, chosen by repeated captions) was searched" in " ".join(text.split())

@@ -5,6 +5,7 @@ import re
 import pytest
 
 from latex_runs import LAYOUTS, compile_inputs, compile_paper, needs_latex, page_width, type_sizes
+from printed_tables import with_printed_tables
 
 pytestmark = [pytest.mark.slow, needs_latex, pytest.mark.parametrize("layout", LAYOUTS)]
 
@@ -20,7 +21,7 @@ def test_paper_tex_shows_every_table_and_figure_with_the_papers_number(default_a
 
 
 def test_every_table_fits_an_authors_own_paper(default_audit, tmp_path, layout):
-    files = [path for path in sorted(default_audit.glob("*/*.tex")) if r"\begin{table" in path.read_text()]
+    files = [path for path in sorted(with_printed_tables(default_audit).glob("*/*.tex")) if r"\begin{table" in path.read_text()]
     assert {path.parent.name for path in files} == {"paper", "tables"}
     printed = [line for path in files for line in path.read_text().splitlines() if not line.startswith("%")]
     assert [line for line in printed if re.search(r"(?i)\b(our|we|csv|vidmem|audit|documentation)\b", line)] == []

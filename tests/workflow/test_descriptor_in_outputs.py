@@ -6,6 +6,7 @@ import shutil
 import pytest
 
 from mean_colour import mean_colour_network
+from printed_tables import with_printed_tables
 from vidmem._report.no_threshold import NO_THRESHOLD
 from vidmem._video_paper.exhibits import protocol
 from workflow_helpers import ROOT, SMOKE, changed
@@ -26,7 +27,9 @@ def test_every_output_names_the_descriptor_in_place_of_sscd(project, run):
     assert repeated[repeated.index("Nothing to be done") :].count(NOTE) == 1
     assert NOTE in run(folder, *arguments, "--", "content").text
 
-    files = [path for path in root.rglob("*") if path.suffix in (".md", ".tex", ".svg", ".html", ".txt", ".csv")]
+    files = [
+        path for path in with_printed_tables(root).rglob("*") if path.suffix in (".md", ".tex", ".svg", ".html", ".txt", ".csv")
+    ]
     texts = {path.relative_to(root).as_posix(): path.read_text(encoding="utf-8") for path in files}
     assert texts["statement.md"].count(NOTE) == texts["report.html"].count(NOTE) == 1
     for name in ("paper/table1.md", "paper/figure1.svg", "tables/copies.md", "figures/score_distributions.svg", "report.html"):

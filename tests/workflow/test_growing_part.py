@@ -7,6 +7,7 @@ import pandas as pd
 import pytest
 import yaml
 
+from printed_tables import with_printed_tables
 from small_data import CAPTIONS, laion, write_clip, write_rows
 from vidmem._workflow.estimate.dry_run import parse_job_stats
 from workflow_helpers import ROOT, config_in
@@ -27,6 +28,7 @@ def check_answer(root, printed, n_searched):
     assert model["coverage"]["part"]["share"] == n_searched / 400
     assert model["content"]["answer"] != "no evidence"
     assert model["content"]["rule"] == "unsearched_seconds" or model["content"]["text"].startswith("In the searched part alone")
+    with_printed_tables(root)
     texts = [(root / name).read_text() for name in ("content.txt", "statement.md", "report.html", f"tables/{TABLES[1]}.md")]
     for text in (printed, model["content"]["reason"], *texts):
         assert f"of the training data ({n_searched} of 400 items) was searched" in " ".join(text.split())

@@ -4,6 +4,7 @@ import pandas as pd
 import pytest
 import yaml
 
+from printed_tables import with_printed_tables
 from workflow_helpers import ROOT, config_in
 
 pytestmark = pytest.mark.slow
@@ -50,6 +51,7 @@ def test_models_that_are_inverted_generate_what_they_saw(tables):
 @pytest.mark.parametrize("name", ["invmm_separation", "invmm_membership"])
 def test_small_groups_are_printed_as_counts(tables, name):
     assert pd.read_csv(tables / f"{name}.csv")["auc"].notna().all()
+    with_printed_tables(tables.parent)
     rows = [line for line in (tables / f"{name}.md").read_text().splitlines() if line.startswith("| steps-")]
     assert rows
     assert all(" of " in row and " to " not in row for row in rows)

@@ -49,7 +49,7 @@ def test_a_model_with_too_many_samples_stops_before_its_first_job(project):
     assert (ended.returncode, ended.stderr.splitlines()[0]) == (1, MISSING)
     assert STOPPED in ended.text
     assert "--device cpu" in ended.text
-    assert not (folder / "results/many/logs").exists()
+    assert not (folder / "results/many/work/logs").exists()
 
 
 def test_more_than_a_day_needs_device_cpu_until_the_samples_are_made(project, run):

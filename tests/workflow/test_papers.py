@@ -182,7 +182,7 @@ def test_a_run_that_lacks_hashes_stops_before_its_first_job(bare, run):
     assert result.returncode != 0
     assert "sha256sum data/models/lavie_base.pt" in result.text
     assert "--configfile unpinned.yaml --cores 1 preflight" in result.text
-    assert not (bare / "results/paper-video/models").exists()
+    assert not (bare / "results/paper-video/work/models").exists()
 
 
 @pytest.mark.slow

@@ -62,6 +62,7 @@ def test_every_printed_table_has_a_layout():
 def test_captions_headings_and_notes_have_no_identifiers_and_no_long_numbers(pages):
     for name, page in pages.items():
         assert page.startswith("**"), name
+        assert "| tiny-text |" not in page, "a table names a model by its label"
         lines = page.splitlines()
         assert re.findall(r"[a-z]+[._][a-z]+|\.\d{4,}", " ".join([*lines[:3], *page.split("\n\n")[2:]])) == [], name
         assert not re.search(r"\b(nan|inf|None)\b", page), name

@@ -174,7 +174,7 @@ def test_an_audit_leaves_only_features_and_no_decoded_frames_in_its_results(plac
     assert leaks(places, frames) == set()
     assert not [*places.data.rglob("*.sqlite")]
 
-    (kept := places.data / "results/samples/decoded").mkdir()
+    (kept := places.data / "results/samples/work/decoded").mkdir(parents=True)
     with hold_locks({places.data / "results/samples.lock": ""}):  # as a running audit does
         run(places.data, "preflight", *words)
     assert kept.is_dir()

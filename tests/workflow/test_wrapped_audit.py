@@ -11,6 +11,7 @@ import yaml
 
 from digits import STROKES, Recaller, digit, pixels_of
 from forked_snakemake import command
+from printed_tables import with_printed_tables
 from workflow_helpers import ROOT
 
 pytestmark = pytest.mark.slow
@@ -143,4 +144,6 @@ def test_a_configuration_does_not_clear_a_model_whose_samples_are_nan(folder):
     images = pd.read_csv(folder / "results/one/tables/invmm_images.csv")
     assert set(zip(images["doubt"], images["n_not_finite"], strict=True)) == {("not_finite", 48)}
     assert "inconclusive for 6 items, because the model gives NaN" in ended.stdout + ended.stderr
-    assert "inconclusive: not finite" in (folder / "results/one/tables/invmm_images.md").read_text(encoding="utf-8")
+    assert "inconclusive: not finite" in (with_printed_tables(folder / "results/one") / "tables/invmm_images.md").read_text(
+        encoding="utf-8"
+    )

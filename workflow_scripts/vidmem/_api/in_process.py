@@ -21,15 +21,15 @@ from .._base.logs import BAR
 from .._base.machine.devices import Device, torch_device
 from .._base.machine.faults import naming_machine_faults
 from .._base.machine.gpu_driver import visible_gpus
-from .._base.store import save_csv
+from .._base.store import save_csv, save_table
 from .._config.audit import Audit
 from .._config.other_scale import check_scale
 from .._inputs.listing.samples.listing import Made, list_made
+from .._inputs.listing.samples.skipped_stages import not_done_for_files
 from .._report.match_rows import matches_table
 from .._report.statement import save_verdict
 from .._run import paths
 from .._run.opened import OpenRun
-from .._video_paper.detection.stages import judge_detectors
 from .._weights.choice import choose_networks, network_of
 from .._weights.fetch import local_weights
 from .._weights.pinned import Network
@@ -101,7 +101,8 @@ def listed_samples(audit: Audit) -> list[Made]:
 
 def saved_result(run: OpenRun) -> Result:
     """Write the verdict and the table of matches of a finished audit, and open them."""
-    judge_detectors(run)
+    # judge_detectors would write the same, but it imports the detectors, which a scan has no use for.
+    save_table(run.path(paths.DETECTION_TABLE, name="not_done"), not_done_for_files(run.config["models"]))
     results = Results.of(run)
     save_verdict(results)
     save_csv(run.path(paths.TABLE, name="matches"), matches_table(results))

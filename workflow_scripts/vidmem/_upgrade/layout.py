@@ -2,23 +2,22 @@
 
 from __future__ import annotations
 
-from fnmatch import fnmatchcase
-from pathlib import Path
+from pathlib import Path, PurePosixPath
 
 from .._run import paths
 from .._run.paths import RunPath
 
 OF_THE_WORKFLOW = (
     *("sharding.json", "logs", "benchmarks", "lists", "guesses", "extracted", "decoded", "follow", "followed.json"),
-    *("corpora", "models", "curation", "data", "background", "index", "matches", "segments", "verified", "regions", "pairs"),
+    *("corpora", "curation", "data", "background", "index", "matches", "segments", "verified", "regions", "pairs"),
     *("slices", "negatives", "negatives-motion", "scores", "thresholds.json", "findings.parquet", "detection/tables"),
     *("inversion", "train", "duplicates", "collection"),
 )
 OF_INVERT = ("inversions", "model.json", "loading.json", "weights.json")
 MOVED = (*OF_THE_WORKFLOW, *OF_INVERT)
 """The files and folders that lie in `work` today, under the same names."""
-PROMPT_TABLES = "prompts/*.parquet"
-"""These have moved, too, except for the curated prompts."""
+MOVED_FILES = ("prompts/*.parquet", "models/*.json", "models/*.earlier")
+"""These have moved, too, but not their folders: the curated prompts stay, and so do models that were trained into the run."""
 FORMER_SIGNS = (
     ("data/corpus-*/*.clips.parquet",),
     ("data/generated-*/*.clips.parquet",),
@@ -42,8 +41,9 @@ def todays_name(name: str) -> str:
     >>> [todays_name(name) for name in ("data/corpus-a/0.frames.npy", "prompts/a.parquet", "prompts/curated-a.parquet")]
     ['work/data/corpus-a/0.frames.npy', 'work/prompts/a.parquet', 'prompts/curated-a.parquet']
     """
-    is_prompt_table = fnmatchcase(name, PROMPT_TABLES) and not fnmatchcase(name, paths.CURATED_PROMPTS.pattern)
-    has_moved = is_prompt_table or any(f"{name}/".startswith(f"{moved}/") for moved in MOVED)
+    file = PurePosixPath(name)
+    is_moved_file = any(map(file.full_match, MOVED_FILES)) and not file.full_match(paths.CURATED_PROMPTS.pattern)
+    has_moved = is_moved_file or any(map(file.is_relative_to, MOVED))
     return (paths.WORK / name).name if has_moved else name
 
 
@@ -65,6 +65,6 @@ def former_entries(root: Path) -> list[str]:
     has_inversion = bool(stored_files(root, paths.INVERT_WEIGHTS)) or paths.INVMM.below(root, ending="json").exists()
     names = [*OF_INVERT] if has_inversion else []
     if not has_inversion or stored_files(root, paths.SHARDING):
-        tables = (file.relative_to(root).as_posix() for file in sorted(root.glob(PROMPT_TABLES)))
-        names += [*OF_THE_WORKFLOW, *tables]
+        files = (file.relative_to(root).as_posix() for pattern in MOVED_FILES for file in sorted(root.glob(pattern)))
+        names += [*OF_THE_WORKFLOW, *files]
     return [name for name in names if todays_name(name) != name and (root / name).exists(follow_symlinks=False)]

@@ -20,7 +20,7 @@ from vidmem._audit.search.scores import VerdictRule, prompt_verdicts
 from vidmem._base.clip_shards import ClipShards
 from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._base.statistics import IntervalRule
-from vidmem._inputs.listing.samples.skipped_stages import NOT_DONE
+from vidmem._inputs.listing.samples.skipped_stages import NOT_DONE, not_done_for_files
 from vidmem._report.corpus_counts import CorpusCounts
 from vidmem._report.digests import CorpusDigests
 from vidmem._report.exhibits.column_figures import Panel, panel_figure
@@ -356,7 +356,7 @@ def test_empty_figures_say_why():
         assert words in text
 
 
-def test_supplied_samples_lack_the_stages_that_need_the_model(tmp_path):
-    judged = judged_tables(Results(tmp_path, [], {"models": {"one": {"kind": "files"}}}), {})["not_done"]
-    assert list(judged["what"]) == ["content detection", "motion detection", "inversion", "mitigation"]
-    assert list(judged["reason"]) == [NOT_DONE[what.split()[-1]] for what in judged["what"]]
+def test_what_supplied_samples_lack_is_known_without_the_detectors(tmp_path):
+    models = {"one": {"kind": "files"}, "other": {"kind": "files"}}
+    judged = judged_tables(Results(tmp_path, [], {"models": models}), {})["not_done"]
+    pd.testing.assert_frame_equal(not_done_for_files(models | {"open": {"kind": "diffusers"}}), judged)

@@ -2,7 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from typing import TYPE_CHECKING
+
 from ...._records.outputs import findings
+
+if TYPE_CHECKING:
+    import pandas as pd
+
 
 REASON = "generated elsewhere"
 NOT_DONE = {
@@ -12,3 +19,13 @@ NOT_DONE = {
 }
 """Stages that need more than clips, and why they are left out."""
 NOT_DONE_COLUMNS = findings.NOT_DONE.names
+
+
+def not_done_for_files(models: Mapping[str, Mapping]) -> pd.DataFrame:
+    """The stages that the models of kind 'files' lack, as the stage judge_detectors lists them. Others get no row."""
+    import pandas as pd
+
+    stages = "content detection", "motion detection", "inversion", "mitigation"
+    names = [name for name, model in models.items() if model["kind"] == "files"]
+    rows = [(name, stage, "not_defined", NOT_DONE[stage.split()[-1]]) for name in names for stage in stages]
+    return pd.DataFrame(rows, columns=NOT_DONE_COLUMNS)
