@@ -196,7 +196,7 @@ def shift(folder: Path, seconds: float) -> None:
 def test_a_clock_that_ran_ahead(smoke, finished, run):
     """Everything is dated tomorrow; then the clock is put right and some is made again, once."""
     shift(finished / "results/smoke", DAY)
-    assert "Nothing to be done" in run(finished, "-n", "--cores", "2", "tables", *SMOKE).text
+    assert "Nothing to be done" in run(finished, "-n", "--cores", "2", "all", *SMOKE).text
     (finished / CORPUS[1]).unlink()
     text = run(finished, "--cores", "2", *CORPUS, "--forcerun", "compute_flow", *SMOKE).text
     assert f"Its date lay in the future, is now: {FRAMES}" in text
@@ -226,17 +226,17 @@ def test_a_clock_behind_the_workflow(finished, run):
     """The date of a script makes nothing again; what it says does."""
     script = finished / "workflow_scripts/scores/validate_metrics.py"
     os.utime(script, (time.time() + DAY, time.time() + DAY))
-    assert "Nothing to be done" in run(finished, "-n", "--cores", "2", "tables", *SMOKE).text
+    assert "Nothing to be done" in run(finished, "-n", "--cores", "2", "all", *SMOKE).text
     script.write_text(script.read_text() + "\n")
     os.utime(script, (946684800, 946684800))
-    assert "validate_metrics" in run(finished, "-n", "--cores", "2", "tables", *SMOKE).text
+    assert "validate_metrics" in run(finished, "-n", "--cores", "2", "all", *SMOKE).text
 
 
 def test_lists_count_by_what_they_say(finished, run):
     """A prompt list that is touched, or whose date lies ahead, changes nothing; an older copy of other content does."""
     path = finished / "configs/default/negative_prompts.yaml"
     os.utime(path, (time.time() + DAY, time.time() + DAY))
-    assert "Nothing to be done" in run(finished, "-n", "--cores", "2", "tables", *SMOKE).text
+    assert "Nothing to be done" in run(finished, "-n", "--cores", "2", "all", *SMOKE).text
     path.write_text(path.read_text().replace("a ", "the "))
     os.utime(path, (946684800, 946684800))
-    assert "list_negatives" in run(finished, "-n", "--cores", "2", "tables", *SMOKE).text
+    assert "list_negatives" in run(finished, "-n", "--cores", "2", "all", *SMOKE).text
