@@ -191,4 +191,5 @@ def test_a_finished_audit_keeps_its_scores(project, run):
     assert len(both) == len(before)
     pd.testing.assert_series_equal(both["value"], both["value_now"], check_names=False, atol=1e-6)
     assert [path.name for path in folder.glob("results/museum/tables/*table[0-9]*")] == []
+    assert (folder / "results/museum/tables/memorization_rates.tex").is_file(), "the run had its tables in LaTeX"
     assert planned(run, folder) == set()

@@ -26,6 +26,7 @@ def pages(printed):
 
 def test_an_audit_writes_csv_and_the_target_tables_adds_the_other_forms(smoke, printed):
     of_audit, tables = (folder / "results/smoke/tables" for folder in (smoke[0], printed[0]))
+    assert "may be older" not in printed[1]
     assert {path.suffix for path in of_audit.iterdir()} == {".csv", ".parquet"}
     for table in of_audit.glob("*.csv"):
         assert (tables / table.name).stat().st_mtime_ns == table.stat().st_mtime_ns, "no table was computed again"

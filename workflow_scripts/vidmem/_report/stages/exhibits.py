@@ -11,7 +11,7 @@ from ..._run.opened import OpenRun
 from ..exhibits.catalogue import module_of
 from ..exhibits.run import Run
 from ..exhibits.table_files import save_printed
-from .printed_tables import is_printed
+from .printed_tables import has_printed_tables
 
 
 def make_exhibits(run: OpenRun, subject: str) -> None:
@@ -20,6 +20,6 @@ def make_exhibits(run: OpenRun, subject: str) -> None:
     with scans_of(run):
         import_module("vidmem." + module_of(subject).replace("/", ".")).make(exhibits)
     save_json(run.path(paths.TABLE_TEXTS, subject=subject), {name: one.to_json() for name, one in exhibits.printed.items()})
-    for name, exhibit in exhibits.printed.items():
-        if is_printed(run.audit.root, name):
+    if has_printed_tables(run.audit.root):
+        for name, exhibit in exhibits.printed.items():
             save_printed(run.path(paths.TABLE, name=name), exhibit)

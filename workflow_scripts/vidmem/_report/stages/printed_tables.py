@@ -18,7 +18,7 @@ def print_table(run: OpenRun, name: str) -> None:
     save_printed(run.path(paths.TABLE, name=name), Exhibit.from_json(texts[name]))
 
 
-def is_printed(root: Path | str, name: str) -> bool:
-    """Whether a run has such a form of a table, also one that was put aside as outdated. It is renewed with the CSV file."""
-    forms = paths.PRINTED_TABLE.each(root, name=[name, OUTDATED + name], ending=PRINTED_ENDINGS)
-    return any(Path(form).exists() for form in forms)
+def has_printed_tables(root: Path | str) -> bool:
+    """Whether a run has a table in Markdown or LaTeX, also an outdated one. Then each job renews these forms of its tables."""
+    names = [*TABLES, *(OUTDATED + name for name in TABLES)]
+    return any(Path(form).exists() for form in paths.PRINTED_TABLE.each(root, name=names, ending=PRINTED_ENDINGS))

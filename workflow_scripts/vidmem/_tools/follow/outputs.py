@@ -16,7 +16,7 @@ from ..._report.exhibits.catalogue import PAGE_FIGURES, TABLES, why_empty
 from ..._report.exhibits.run import Run
 from ..._report.exhibits.table_files import Exhibit, save_printed
 from ..._report.pages.audit_page import write_report
-from ..._report.stages.printed_tables import is_printed
+from ..._report.stages.printed_tables import has_printed_tables
 from ..._report.statement import save_verdict
 from ..._run import paths
 from ..._run.followed_files import note_followed
@@ -73,9 +73,9 @@ class Outputs:
         return sorted(path for path in self.working.rglob("*.*") if not path.parent.name.startswith("controls-"))
 
     def _print_tables(self, printed: Mapping[str, Exhibit]) -> None:
-        """Renew the Markdown and LaTeX of the tables that have them from `vidmem tables`, so that they do not go stale."""
-        for name, exhibit in printed.items():
-            if is_printed(self.root, name):
+        """Renew the Markdown and LaTeX that `vidmem tables` has made, so that they do not go stale."""
+        if has_printed_tables(self.root):
+            for name, exhibit in printed.items():
                 save_printed(paths.TABLE.below(self.working, name=name), exhibit)
 
     def _publish(self, page: Path) -> None:

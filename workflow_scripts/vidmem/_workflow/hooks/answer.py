@@ -111,7 +111,8 @@ def _exhibits_message(run: Run) -> str:
 
         lines = [*unread_so_far(Path(run.audit.root)), *lines]
     older = existing(map(run.audit.path, (paths.VERDICT, paths.REPORT)))
-    if older and any(job.rule_name.startswith("show_") and job.rule_name != "show_paper" for job in run.plan.jobs()):
+    renewed = {job.rule_name for job in run.plan.jobs() if run.plan.has_run(job)}
+    if older and any(rule.startswith("show_") for rule in renewed - {"show_paper"}):
         lines.append(f"{' and '.join(older)} may be older: {run.command('all')} makes the whole audit.")
     return "".join(f"\n{line}" for line in lines)
 
