@@ -7,11 +7,14 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterable
+from contextlib import suppress
 from pathlib import Path
 
 LONG_AGO_S = 1.0  # seconds since 1970; Snakemake takes a date of 0 for no date, and would leave such a file as it is
 SKEW_S = 300.0
 """Seconds by which a result may be dated ahead before it gets the present date. A file server has a clock of its own."""
+COPIED_S = 0.2
+"""A file has lost its date if that date is within so many seconds of the time at which the file system got the file."""
 
 
 def whole_files(folders: Iterable[Path]) -> list[Path]:
@@ -38,6 +41,16 @@ def redate(folders: Iterable[Path], now: float) -> list[Path]:
         moment = int(now * 1e9) - 1000 * (len(future) - place)
         os.utime(path, ns=(moment, moment))
     return future
+
+
+def date_copy(folders: Iterable[Path]) -> None:
+    """Give one date to the files of a copy that have lost theirs. Otherwise the order of copying decides what is repeated."""
+    states = [(path, path.stat()) for path in whole_files(folders)]
+    oldest = min(state.st_mtime_ns for _, state in states if state.st_mtime > LONG_AGO_S)
+    for path, state in states:
+        if abs(state.st_ctime - state.st_mtime) < COPIED_S:
+            with suppress(PermissionError):
+                os.utime(path, ns=(oldest, oldest))
 
 
 def outdate(paths: Iterable[str]) -> None:

@@ -1,6 +1,6 @@
 """Move the working files of a run of 0.8.0 into its folder `work`, so that no job runs again because of the move.
 
-Files are renamed, and keep their content and their dates. Each step can be repeated, and the caller notes the new format
+Files are renamed, and keep their content and the dates by which jobs count as finished. Each step can be repeated, and the caller notes the new format
 after the last one. So the next start finishes a move that was killed.
 """
 
@@ -14,10 +14,11 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
+from .._base.file_dates import date_copy
 from .._base.json_objects import read_object
 from .._run import paths
 from ..errors import VidmemError
-from .layout import former_entries, former_path, todays_name
+from .layout import former_entries, former_path, stored_files, todays_name
 
 SNAKEMAKE = Path(".snakemake")
 RECORD_FOLDERS = ("metadata", "incomplete")
@@ -42,12 +43,21 @@ def move_run(root: Path) -> None:
         return prefix + todays_name(path.removeprefix(prefix)) if path.startswith(prefix) else path
 
     if os.path.realpath(prefix) == os.path.realpath(root):  # else the records here are those of another run
+        if _is_copy(root, prefix):
+            date_copy([root])  # once a file is renamed, it no longer shows that it has lost its date
         for folder in RECORD_FOLDERS:
             _move_records(SNAKEMAKE / folder, moved, prefix)
     _rename_keys(paths.INPUT_NOTES.below(root), moved)
     _rename_keys(former_path(paths.FOLLOWED).below(root), todays_name)
     _move_files(former_path(paths.FOLLOW).below(root))  # `--follow` keeps a run of its own there
     _move_files(root)
+
+
+def _is_copy(root: Path, prefix: str) -> bool:
+    """Whether a run has clips of which Snakemake has no record here, neither in files nor in its optional database."""
+    outputs = (output for folder in RECORD_FOLDERS for _, output in _records_in(SNAKEMAKE / folder))
+    has_records = any(output.startswith(prefix) for output in outputs) or any(SNAKEMAKE.glob("*.db"))
+    return bool(stored_files(root, paths.CLIP_TABLE)) and not has_records
 
 
 def _move_files(root: Path) -> None:
