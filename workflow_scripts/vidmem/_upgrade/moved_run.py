@@ -1,7 +1,7 @@
 """Move the working files of a run of 0.8.0 into its folder `work`, so that no job runs again because of the move.
 
-Files are renamed, and keep their content and the dates by which jobs count as finished. Each step can be repeated, and the caller notes the new format
-after the last one. So the next start finishes a move that was killed.
+Files are renamed, and keep their content and the dates by which jobs count as finished. Each step can be repeated, and the
+caller notes the new format after the last one. So the next start finishes a move that was killed.
 """
 
 from __future__ import annotations
