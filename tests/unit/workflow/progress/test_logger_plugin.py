@@ -20,7 +20,7 @@ from vidmem._workflow.snakemake_internals.terminal import own_terminal
 print("plugin:", own_terminal() is not None)
 
 rule all:
-    input: "a.txt", "b.txt"
+    input: "a.txt"
 
 rule make:
     output: touch("{name}.txt")
