@@ -5,6 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from .._base.json_objects import read_object
+from .._run import paths
 
 
 def checkpoint_recipe(recipe: int | str) -> int | str:
@@ -17,9 +18,9 @@ def has_blanked_prompts(folder: Path) -> bool:
 
     0.8.0 chose that if a single caption was missing. If it was stopped before its result, it left checkpoints without checks.
     """
-    if not any(folder.glob("inversions/*.checkpoint")):
+    if not (paths.INVERT_STATES / "*.checkpoint").find(folder):
         return False
-    if not (record := read_object(folder / "invmm.json")):
-        return not any(folder.glob("inversions/*.checks.json"))
+    if not (record := read_object(paths.INVMM.below(folder, ending="json"))):
+        return not (paths.INVERT_STATES / "*.checks.json").find(folder)
     is_captioned = any(row["caption"] and row["split"] == "member" for row in record.get("scores", ()))
     return is_captioned and record.get("settings", {}).get("mode") == "empty"
