@@ -6,6 +6,7 @@ from collections import Counter
 from dataclasses import replace
 
 import av
+import cv2
 import numpy as np
 import pandas as pd
 import pytest
@@ -13,6 +14,7 @@ import pytest
 from long_videos import FPS, corpus_of, film, seconds, write
 from vidmem._audit.extract import indexing, plain_pictures
 from vidmem._audit.extract.descriptors import PRESETS, describer
+from vidmem._audit.footage.same_frames import frames_around
 from vidmem._audit.pipeline import calibrate, search
 from vidmem._audit.pipeline.extract import extract
 from vidmem._audit.pipeline.listed_videos import training_videos
@@ -20,6 +22,7 @@ from vidmem._audit.pipeline.records import Flow, Settings, Video
 from vidmem._audit.search.span_reader import SpanReader
 from vidmem._base.cache import Cache, Entry, using
 from vidmem._base.machine.threads import in_order
+from vidmem._inputs.datasets import recent_frames
 from vidmem._inputs.datasets.formats import archives
 from vidmem._inputs.datasets.items.item import Item, Place
 from vidmem._inputs.datasets.reading import Wanted, read_clips, read_item
@@ -130,9 +133,7 @@ def test_threads_unpack_an_archive_once(listed, tmp_path, monkeypatch):
     assert len({*in_order(lambda _: archives.read_member(archive, "one.mp4"), range(8), 8)}) == len(calls) == 1
 
 
-@pytest.mark.parametrize("seed", range(8))
-def test_frames_that_nothing_needs_are_left_out_and_the_others_stay_the_same(tmp_path, decoded, seed):
-    stream = np.random.default_rng(seed)
+def with_b_frames(tmp_path, stream, seed):
     steps = stream.choice([1, 1, 1, 1, 2, 9] if seed % 2 else [1], 150)  # every other file has a variable rate
     pyramid = ["normal", "none"][seed // 2 % 2]
     with av.open(path := tmp_path / ["a.mp4", "a.mkv"][seed // 4], "w") as file:
@@ -143,6 +144,13 @@ def test_frames_that_nothing_needs_are_left_out_and_the_others_stay_the_same(tmp
             frame.pts = int(tick)
             file.mux(track.encode(frame))
         file.mux(track.encode())
+    return path
+
+
+@pytest.mark.parametrize("seed", range(8))
+def test_frames_that_nothing_needs_are_left_out_and_the_others_stay_the_same(tmp_path, decoded, seed):
+    stream = np.random.default_rng(seed)
+    path = with_b_frames(tmp_path, stream, seed)
     first, rate, found = stream.choice([0, 0.0625, 1.3]), stream.choice([6, 8, 10]), []
     for grid in (None, (first, rate)):
         decoded.clear()
@@ -151,6 +159,35 @@ def test_frames_that_nothing_needs_are_left_out_and_the_others_stay_the_same(tmp
             found.append(([(one.start, one.damaged, one.frame.to_ndarray()) for one, _ in shown], decoded["a"]))
     np.testing.assert_equal(found[1][0], found[0][0])
     assert found[1][1] < found[0][1] == 150
+
+
+@pytest.mark.parametrize("seed", range(8))
+def test_they_are_also_left_out_on_the_way_to_the_seconds_in_which_every_frame_is_read(tmp_path, decoded, seed):
+    stream = np.random.default_rng(seed)
+    path = with_b_frames(tmp_path, stream, seed)
+    ticks = [tick for first in stream.integers([300, 700], [400, 900]) for tick in range(first, first + 100)]
+    found = []
+    for grid in (None, (0, 240)):
+        decoded.clear()
+        with reader.open_video(path) as opened:
+            shown = opened.shown_at((tick / 240 for tick in ticks), grid)
+            found.append(([(one.start, one.damaged, one.frame.to_ndarray()) for one, _ in shown], decoded["a"]))
+    np.testing.assert_equal(found[1][0], found[0][0])
+    assert found[1][1] < 0.9 * found[0][1]
+
+
+def test_all_frames_of_a_file_are_decoded_once_if_their_grey_levels_fit_into_memory(listed, decoded, monkeypatch):
+    video = replace(Recording.of_item(listed[2][1], WANTED), frames=24)
+    (colours,) = frames_around(video, [1.5], 1.0, 96)
+    monkeypatch.setattr(recent_frames, "MAX_BYTES", sum(frame.pixels.nbytes for frame in colours) // 3)
+    with recent_frames.holding_frames():
+        (greys,) = frames_around(video, [1.5], 1.0, 96, in_grey=True)
+        decoded.clear()
+        (again,) = frames_around(video, [1.5], 1.0, 96, in_grey=True)
+    assert not decoded
+    expected = [(frame.second, cv2.cvtColor(frame.pixels, cv2.COLOR_RGB2GRAY)) for frame in colours]
+    for frames in (greys, again):
+        np.testing.assert_equal([(frame.second, frame.pixels) for frame in frames], expected)
 
 
 def test_a_file_that_is_replaced_after_its_first_window_is_opened_anew(tmp_path):

@@ -80,7 +80,11 @@ class Thumbnail(NamedTuple):
     @staticmethod
     def grey_of(frame: np.ndarray) -> np.ndarray:
         """Only the grey levels of that thumbnail, which saves the search for bars."""
-        grey = cv2.cvtColor(np.ascontiguousarray(frame), cv2.COLOR_RGB2GRAY)
+        return Thumbnail.halved(cv2.cvtColor(np.ascontiguousarray(frame), cv2.COLOR_RGB2GRAY))
+
+    @staticmethod
+    def halved(grey: np.ndarray) -> np.ndarray:
+        """The same of a frame that is grey already, uint8 [h, w]."""
         while min(grey.shape) > MAX_THUMBNAIL_SIDE:
             grey = cv2.resize(grey, None, fx=0.5, fy=0.5, interpolation=cv2.INTER_AREA)
         return grey

@@ -49,7 +49,7 @@ MIN_SLOW_MOTION_STEP = 3
 """A sample may be in slow motion if it changes less in so many frames than its source does from frame to frame."""
 
 StoredFrames = dict[float, np.ndarray]
-"""Frames of a file, uint8 [h, w, 3], by their seconds in ascending order."""
+"""Frames of a file in grey levels, uint8 [h, w], by their seconds in ascending order."""
 
 
 def second_look(pair: Pair, score: float) -> FrameMatch:
@@ -130,13 +130,13 @@ def _closest_frame(pair: Pair) -> SameFrame:
 
 def _stored(video: Recording, seconds: Sequence[float], reach_s: float) -> StoredFrames:
     """All frames of a file within reach of some seconds."""
-    frames = sorted(chain(*frames_around(video, seconds, reach_s, SIDE)), key=lambda frame: frame.second)
+    frames = sorted(chain(*frames_around(video, seconds, reach_s, SIDE, in_grey=True)), key=lambda frame: frame.second)
     return {frame.second: frame.pixels for frame in frames}
 
 
 def _on_grid(frames: StoredFrames, image: Image, view: View, warp: np.ndarray) -> Frames:
     """Frames on the grid of a view. `image` is their video's frame in that view, and `warp` the map from the sample to it."""
-    greys = [*map(Thumbnail.grey_of, frames.values())]
+    greys = [*map(Thumbnail.halved, frames.values())]
     return Frames.of(np.array([*frames]), on_grid(greys, image, view.sample, warp), view.inside)
 
 
@@ -153,7 +153,7 @@ def _close_ups(drawn: StoredFrames, shown: StoredFrames, view: View, place: np.n
         return cv2.warpAffine(grey, warp @ to_sample, size.tolist(), flags=flags, borderMode=cv2.BORDER_REPLICATE)
 
     def close_up(frames: StoredFrames, warp: np.ndarray) -> Frames:
-        greys = [cut(cv2.cvtColor(np.ascontiguousarray(pixels), cv2.COLOR_RGB2GRAY), warp) for pixels in frames.values()]
+        greys = [cut(grey, warp) for grey in frames.values()]
         return Frames.of(np.array([*frames]), np.array(greys, np.float32), inside)
 
     inside = cut(cv2.resize(view.shared, frame_size.tolist()), np.eye(2, 3)) == 255

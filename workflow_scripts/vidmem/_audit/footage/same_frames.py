@@ -70,6 +70,13 @@ class _Unresampled(Recording):
         return super().shaped(picture, 1.0)
 
 
+class _Grey(_Unresampled):
+    """The same in grey levels, uint8 [h, w]. Three times as many of its frames stay in memory, and are not decoded again."""
+
+    def shaped(self, picture: np.ndarray, aspect: float) -> np.ndarray:
+        return cv2.cvtColor(np.ascontiguousarray(super().shaped(picture, aspect)), cv2.COLOR_RGB2GRAY)
+
+
 def at_every_frame(video: Recording, side: int) -> Recording:
     """A recording at CLOCK_HZ, up to its last sampled frame. `side` is the most pixels along the shorter side of a frame."""
     video = replace(video, size=(side, side))
@@ -79,16 +86,19 @@ def at_every_frame(video: Recording, side: int) -> Recording:
     return replace(video, fps=CLOCK_HZ, frames=round((video.frames - 1) * ticks) + 1, offset=video.offset * ticks)
 
 
-def frames_around(video: Recording, seconds: Sequence[float], reach_s: float, side: int) -> list[list[Frame]]:
+def frames_around(
+    video: Recording, seconds: Sequence[float], reach_s: float, side: int, in_grey: bool = False
+) -> list[list[Frame]]:
     """All frames within reach of each of some seconds, from one decoding. An image gives itself.
 
     Args:
         side: most pixels along the shorter side of a frame.
+        in_grey: whether their pixels are grey levels, uint8 [h, w].
 
     Raises:
         ClipError: the file cannot be read again.
     """
-    video = _Unresampled(**{field.name: getattr(video, field.name) for field in fields(video)})
+    video = (_Grey if in_grey else _Unresampled)(**{field.name: getattr(video, field.name) for field in fields(video)})
     video = at_every_frame(video, side)
     ends = np.clip(np.add.outer(seconds, [-reach_s, reach_s]) * video.fps, 0, video.frames - 1).round().astype(int)
     windows = [range(first, last + 1) for first, last in ends]

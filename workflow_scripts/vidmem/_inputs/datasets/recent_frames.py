@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import threading
-from collections import OrderedDict
+from collections import Counter, OrderedDict
 from collections.abc import Hashable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
@@ -18,10 +18,14 @@ Frame = tuple[np.ndarray, bool]
 
 
 class RecentFrames:
-    """Frames by a key. The one that was used longest ago is dropped first. Threads may share the object."""
+    """Frames by a key. The one that was used longest ago is dropped first. Threads may share the object.
+
+    A video that is read above its frame rate gives one array under several keys. Its bytes count once.
+    """
 
     def __init__(self) -> None:
         self._frames = OrderedDict[Hashable, Frame]()
+        self._n_keys = Counter[int]()  # by the id of an array
         self._bytes = 0
         self._lock = threading.Lock()
 
@@ -37,10 +41,18 @@ class RecentFrames:
         with self._lock:
             if key not in self._frames:
                 self._frames[key] = frame
-                self._bytes += frame[0].nbytes
+                if id(frame[0]) not in self._n_keys:
+                    self._bytes += frame[0].nbytes
+                self._n_keys[id(frame[0])] += 1
             while self._bytes > MAX_BYTES:
-                _, (pixels, _) = self._frames.popitem(last=False)
-                self._bytes -= pixels.nbytes
+                self._drop_oldest()
+
+    def _drop_oldest(self) -> None:
+        _, (pixels, _) = self._frames.popitem(last=False)
+        self._n_keys[id(pixels)] -= 1
+        if not self._n_keys[id(pixels)]:
+            del self._n_keys[id(pixels)]
+            self._bytes -= pixels.nbytes
 
 
 RECENT: ContextVar[RecentFrames | None] = ContextVar("recent frames", default=None)

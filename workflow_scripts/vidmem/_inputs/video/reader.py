@@ -114,6 +114,7 @@ class Video:
         self._seekable = not self._untimed and container.format.name not in UNSEEKABLE
         self._has_alpha_track = has_alpha_track(self.stream)
         self._grid: tuple[float, float] | None = None  # see shown_at
+        self._target = -math.inf  # the time that was asked for last; no later call asks for an earlier one
         self._frames = self._decode()
         first = next(self._frames, None)
         if first is None:
@@ -190,6 +191,7 @@ class Video:
             yield found
 
     def _shown_at(self, target: float) -> tuple[Shown, float] | None:
+        self._target = target
         (shown, following), self._now = self._now or (self._first.pop(), next(self._frames, None)), None
         if following is not None and self._is_worth_a_seek(following.start, target):
             self._frames.close()
@@ -323,7 +325,7 @@ class Video:
                 yield before
 
     def _is_passed_over(self, packet: av.Packet, recent: deque[float]) -> bool:
-        """Whether a frame that came earlier takes the place of a packet's frame before the next time of the grid.
+        """Whether a frame that came earlier takes the place of a packet's frame before the next time that may be asked for.
 
         Args:
             recent: when the frames of the last packets are shown. This one is added.
@@ -331,7 +333,7 @@ class Video:
         if packet.pts is None or packet.is_discard or not self._grid:
             return False
         (first, rate), start = self._grid, packet.pts * self._tick_s - self._origin
-        target = first + math.ceil((start - 2 * EARLY_S - first) * rate) / rate
+        target = max(self._target, first + math.ceil((start - 2 * EARLY_S - first) * rate) / rate)
         is_replaced = any(start < other <= target + EARLY_S / 2 for other in recent)
         recent.append(start)
         return is_replaced
