@@ -29,7 +29,10 @@ def finder_of(vectors, monkeypatch, are_versions):
         return Link(Place(), True) if are_versions(*names) else None
 
     monkeypatch.setattr(VersionFinder, "_compare", compare)
-    features = as_set({name: (np.zeros(1, int), one[None] / np.linalg.norm(one)) for name, one in vectors.items()}, "")
+    frames = {name: np.atleast_2d(one) for name, one in vectors.items()}
+    features = as_set(
+        {name: (np.arange(len(own)), own / np.linalg.norm(own, axis=1, keepdims=True)) for name, own in frames.items()}, ""
+    )
     return VersionFinder(OpenReferences(features, [*vectors]), None, sources_of(vectors)), tested
 
 
@@ -62,6 +65,31 @@ def test_the_reposts_of_another_take_have_footage_of_the_source(stream, monkeypa
     finder, _ = finder_of(vectors | {"repost": vectors["film-2"]}, monkeypatch, lambda *names: names == ("film-2", "repost"))
     assert finder.versions_of("film-1") == {"film-1"}
     assert finder.same_footage("film-1") == {"film-1", "film-2", "repost"}
+
+
+def takes_of_a_scene(count):
+    """Videos of two keyframes. Any two of them score 0.8."""
+    axes = np.eye(64)
+    return {f"film-{take}": np.stack([2 * axes[0] + axes[1 + take]] * 2) for take in range(count)}
+
+
+def test_an_edited_video_is_compared_only_with_the_closest_take_of_a_source(monkeypatch):
+    takes = takes_of_a_scene(6)
+    edited = takes["film-4"] + 1.2 * np.eye(64)[60]  # it scores 0.88 with that take, and 0.70 with the others
+    finder, tested = finder_of(takes | {"edited": edited}, monkeypatch, lambda *names: False)
+    finder.same_footage("film-0")
+    assert tested == [("edited", "film-0"), ("edited", "film-4")]
+
+    finder, _ = finder_of(takes | {"edited": edited}, monkeypatch, lambda *names: names == ("edited", "film-4"))
+    assert finder.same_footage("film-0") == {"film-4", "edited"}
+
+
+def test_a_compilation_is_compared_with_each_take_that_it_shows(monkeypatch):
+    takes = takes_of_a_scene(6)
+    compilation = np.concatenate([takes["film-2"], takes["film-3"]])
+    finder, tested = finder_of(takes | {"all": compilation}, monkeypatch, lambda *names: False)
+    finder.same_footage("film-0")
+    assert sorted(tested) == [("all", "film-0"), ("all", "film-2"), ("all", "film-3")]
 
 
 def group_of_cuts(item, cuts):

@@ -20,7 +20,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
-from functools import cached_property
+from functools import cache, cached_property
 from itertools import chain, islice, permutations
 from pathlib import Path
 from typing import NamedTuple
@@ -198,7 +198,10 @@ class Sources:
 
     def without_takes(self, pairs: pd.DataFrame) -> pd.DataFrame:
         """The pairs, with the columns query and reference, without two takes of one source."""
-        return pairs[~np.fromiter(map(self.are_takes, pairs["query"], pairs["reference"]), bool, len(pairs))]
+        source_of = cache(self.of)  # an item is in hundreds of pairs
+        sides = zip(pairs["query"].tolist(), pairs["reference"].tolist())
+        are_takes = (source_of(one) == source_of(other) and self.are_takes(one, other) for one, other in sides)
+        return pairs[~np.fromiter(are_takes, bool, len(pairs))]
 
     @cached_property
     def versions(self) -> dict[str, Versions]:

@@ -11,8 +11,9 @@ Special cases:
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from functools import cache, lru_cache
+from itertools import islice
 
 import numpy as np
 
@@ -151,7 +152,16 @@ class VersionFinder:
             yield own
         takes = self._takes(item, own)
         self._scan(set(takes) - self._neighbours.keys())
-        yield from map(self.of, filter(self._may_join_sources, takes))
+        tried: set[str] = set()
+        for take in sorted(takes, key=lambda take: max(self._elsewhere(take).values(), default=0.0), reverse=True):
+            if self._may_join_sources(take, tried):
+                yield self.of(take)
+            tried.update(islice(self._elsewhere(take), 1))
+
+    def _elsewhere(self, item: str) -> dict[str, float]:
+        """The look-alikes of an item in other sources, the best first -> their scores."""
+        source = self._sources.of(item)
+        return {name: self._neighbours[item][name] for name in self._alike(item) if self._sources.of(name) != source}
 
     def _alike(self, item: str) -> list[str]:
         self._scan({item} - self._neighbours.keys())
@@ -165,17 +175,22 @@ class VersionFinder:
         known = versions.members
         return [name for name in self._alike(item) if self._sources.of(name) in stated and name not in known][:MAX_TESTED_TAKES]
 
-    def _may_join_sources(self, item: str) -> bool:
-        """Whether an item may have a version in another source. Videos cost more, so only the likeliest pairs are tried."""
+    def _may_join_sources(self, item: str, tried: Collection[str] = ()) -> bool:
+        """Whether an item may have a version in another source. Videos cost more, so only the likeliest pairs are tried.
+
+        Args:
+            tried: files that were compared with a closer take of its source. An edited copy is closest to its original, so
+                they are compared again only if they are very close, as a compilation of several takes is.
+        """
         if item in self._known:
             return True
-        others = [name for name in self._alike(item) if self._sources.of(name) != self._sources.of(item)]
+        others = self._elsewhere(item)
         if len(self._stored[item].of(item)) == 1:
             return bool(others)
         if not self._references.scale.is_sscd:  # only the rank says what is likely
-            return any(self._link(item, name) for name in others[:1])
-        likely = (name for name, least in zip(others, LIKELY_VERSION_SCORES) if self._neighbours[item][name] >= least)
-        return any(self._link(item, name) for name in likely)
+            return any(self._link(item, name) for name in islice(others, 1))
+        likely = (name for name, least in zip(others, LIKELY_VERSION_SCORES) if others[name] >= least)
+        return any(self._link(item, name) for name in likely if name not in tried or others[name] >= MIN_TESTED_TAKE_SCORE)
 
     def _scan(self, items: set[str]) -> None:
         names = sorted(items)
