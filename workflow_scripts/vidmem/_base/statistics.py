@@ -124,9 +124,10 @@ def auc(positive: np.ndarray, negative: np.ndarray) -> float:
     0.875
     """
     positive, negative = np.asarray(positive, float), np.asarray(negative, float)
-    if not len(positive) or not len(negative):
+    if not len(positive) or not len(negative) or np.isnan(positive).any() or np.isnan(negative).any():
         return float("nan")
-    wins = scipy.stats.mannwhitneyu(positive, negative, method="asymptotic").statistic
+    ranked = np.sort(negative)  # importing scipy.stats for this would take half a second
+    wins = (ranked.searchsorted(positive, "left") + ranked.searchsorted(positive, "right")).sum() / 2
     return float(wins / (len(positive) * len(negative)))
 
 

@@ -166,11 +166,11 @@ def _excess_roughness(run: Results, made: str, real: str, fewest: int) -> str:
         return ""
     shapes = [run.frames.middle_frames(name, clips[:1])[0].shape for name, clips in chosen.items()]
     size = min(shape[0] for shape in shapes), min(shape[1] for shape in shapes)
-    ours = _roughness_of_clips(run, made, chosen[made], size)
-    theirs = _roughness_of_clips(run, real, chosen[real], size)
-    limit = float(np.quantile(theirs, 0.99))
-    typical = float(np.median(ours))
-    if run.frames.lost or typical <= max(limit, ROUGH):
+    typical = float(np.median(_roughness_of_clips(run, made, chosen[made], size)))
+    if typical <= ROUGH:  # the training videos need not be decoded
+        return ""
+    limit = float(np.quantile(_roughness_of_clips(run, real, chosen[real], size), 0.99))
+    if run.frames.lost or typical <= limit:
         return ""
     return f"adjacent pixels differ by {typical:.0f} grey levels, in 99 % of the training data by at most {limit:.0f}"
 

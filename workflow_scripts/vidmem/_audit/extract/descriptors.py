@@ -140,6 +140,8 @@ def load_onnx(weights: Path | str, threads: int, per_call: int = 1) -> Encoder:
         # One thread a call, if that keeps half of them busy: threads that share one wait for each other after every layer.
         calls = [images[first : first + per_call] for first in range(0, len(images), per_call)]
         network, at_once = (session(1), threads) if 0 < threads <= 2 * len(calls) else (session(threads), 1)
+        if at_once == 1:  # a new thread would have to allocate the network's buffers again
+            return np.concatenate([network.run(None, {name: batch})[0] for batch in calls])
         with ThreadPoolExecutor(at_once) as pool:
             return np.concatenate(list(pool.map(lambda batch: network.run(None, {name: batch})[0], calls)))
 
