@@ -96,13 +96,13 @@ def motion_block(
 
 
 def _stored_fields(flows: np.ndarray, counts: np.ndarray, rule: MotionRule) -> list[np.ndarray]:
-    """The fields of some training clips, in parts. The cache keeps what an encoder makes of the flow of a whole video."""
+    """The fields of some training clips, in parts. The run keeps what an encoder makes of the flow of a whole video."""
     if rule.encoder is None or rule.weights is not None or flows.shape[2:] != (GRID, GRID) or not len(flows):
         return [rule.fields(flows)]
     clips = [clip for clip in np.split(flows, np.cumsum(counts)[:-1]) if len(clip)]
     method = cache(partial(encoder_key, rule.encoder))
-    # Fields are large and quick to compute again, so they are stored raw, and evicted first.
-    entries = [Entry(array_hash(clip), "fields", method, raw=True) for clip in clips]
+    # Fields are twice as large as their flow, and quick to compute. So they stay with the run, as frames do.
+    entries = [Entry(array_hash(clip), "fields", method, are_frames=True, raw=True) for clip in clips]
     return get_all(entries, lambda new: [rule.fields(clips[index]) for index in new])
 
 
