@@ -9,17 +9,22 @@ import numpy as np
 import pandas as pd
 import pytest
 
-from long_videos import EDITS, seconds, write
+from long_videos import EDITS, corpus_of, seconds, write
 from vidmem._audit.extract import plain_pictures
 from vidmem._audit.extract.descriptors import PRESETS, describer
-from vidmem._audit.extract.indexing import Describer
+from vidmem._audit.extract.indexing import Describer, index_video
 from vidmem._audit.pipeline import cached_motion
+from vidmem._audit.pipeline import search as search_step
+from vidmem._audit.pipeline.calibrate import search_negatives
 from vidmem._audit.pipeline.extract import extract
 from vidmem._audit.pipeline.files import as_queries
 from vidmem._audit.pipeline.listed_videos import training_videos
 from vidmem._audit.pipeline.records import Corpus, Flow, Queries, Settings
 from vidmem._audit.pipeline.search import search
+from vidmem._audit.search import full_content
 from vidmem._audit.search.references import OpenReferences
+from vidmem._audit.verify import queries
+from vidmem._audit.verify.grades import HELD_OUT, LEFT_OUT
 from vidmem._base.cache import Cache, using
 from vidmem._inputs.datasets import recent_frames
 from vidmem._inputs.datasets.items.item import Item, Place
@@ -80,6 +85,68 @@ def test_the_best_match_has_the_score_of_the_full_network_and_of_the_full_flow(v
         assert (mine["reference"], mine["reference_frame"] - mine["query_frame"]) == ("one", 6)
         assert mine["score"] == pytest.approx(theirs["score"], abs=1e-4)
     assert set(found.content["preset"]) == {full.describe.computed_by}
+
+
+@pytest.fixture(scope="module")
+def real_videos(small):
+    """Two moments of one shot, a repost of the first, and two videos that resemble nothing."""
+    cuts = {"early": ("one", 12, 13.5), "late": ("one", 13.5, 15), "coffee": ("one", 3, 4.5), "coins": ("two", 3, 4.5)}
+    frames = {name: seconds(*cut)[::2] for name, cut in cuts.items()}
+    frames["repost"] = frames["early"][:, :, 10:-10]
+    recordings = {name: Recording.of_frames(np.ascontiguousarray(own), 8, (96, 96)) for name, own in frames.items()}
+    return {name: index_video(own, small.describe, sample=True) for name, own in recordings.items()}
+
+
+def negatives_of(videos, settings):
+    excerpts = pd.DataFrame({"clip_id": [*videos], "kind": LEFT_OUT, "first": 0, "count": 12})
+    tests = search_negatives(corpus_of(videos, settings), excerpts, settings).verification
+    return tests[tests["role"] == LEFT_OUT].set_index(["query", "counted"]).sort_index()
+
+
+def test_a_training_video_that_resembles_nothing_is_not_read_again_and_the_others_count_as_before(
+    real_videos, small, monkeypatch
+):
+    embedded = set()
+    at_full_size = full_content._embedded
+
+    def counted(parts, video, describe):
+        embedded.update(name for name, own in real_videos.items() if np.array_equal(own.recording.held, video.held))
+        return at_full_size(parts, video, describe)
+
+    monkeypatch.setattr(full_content, "_embedded", counted)
+    sparing = negatives_of(real_videos, small)
+    assert embedded == {"early", "late", "repost"}
+
+    for module in (search_step, queries):
+        monkeypatch.setattr(module, "MIN_REAL_SCORE", -1.0)
+    monkeypatch.setattr(full_content, "MAX_GAIN", 1.0)
+    thorough = negatives_of(real_videos, small)
+    assert embedded == {*real_videos}
+    close, far = ["early", "late", "repost"], ["coffee", "coins"]
+    pd.testing.assert_frame_equal(sparing.loc[close], thorough.loc[close])
+    assert sparing.loc[("early", False), "verified"].item()  # its repost is named as a duplicate
+    for table in (sparing, thorough):
+        assert table.loc[far, "score"].max() < full_content.MIN_REAL_SCORE
+
+
+def test_a_held_out_video_is_always_read_again_because_it_may_be_a_leak(real_videos, small):
+    far = Queries.of({"coins": real_videos["coins"]}, small)
+    corpus = corpus_of(real_videos, small)
+    presets = {
+        role: search(replace(far, roles={"coins": role}), corpus, small).content["preset"].iloc[0]
+        for role in (HELD_OUT, LEFT_OUT)
+    }
+    assert presets == {HELD_OUT: small.describe_fully.computed_by, LEFT_OUT: small.describe.computed_by}
+
+
+def test_a_control_has_the_best_score_of_a_sample_but_no_other_at_full_size(real_videos, small):
+    sample = Queries.of({"copy": real_videos["late"]}, small)
+    corpus = corpus_of(real_videos, small)
+    of_sample, of_control = (search(own, corpus, small).content for own in (sample, replace(sample, are_controls=True)))
+    pd.testing.assert_series_equal(of_control.iloc[0], of_sample.iloc[0])
+    n_full = [(table["preset"] == small.describe_fully.computed_by).sum() for table in (of_sample, of_control)]
+    assert n_full == [3, 1]
+    assert set(of_sample["reference"]) <= set(of_control["reference"])
 
 
 def test_a_score_is_not_called_full_if_its_file_is_gone(videos, small, tmp_path):

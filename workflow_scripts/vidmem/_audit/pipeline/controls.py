@@ -26,8 +26,8 @@ def search_controls(corpus: Corpus, controls: Queries, settings: Settings) -> pd
     edited = list(copies.clips.loc[~copies.clips["control"].isin(STAGED), "clip_id"])
     at_once = CONTROLS_PER_LARGE_SCAN if scan_plan().is_large else CONTROLS_AT_ONCE
     for first in range(0, len(edited), at_once):
-        batch = copies.only(edited[first : first + at_once])
-        tables.append(search(Queries({"content": batch}, controls.footage), corpus, settings).table("content"))
+        batch = Queries({"content": copies.only(edited[first : first + at_once])}, controls.footage, are_controls=True)
+        tables.append(search(batch, corpus, settings).table("content"))
     return stacked(tables)
 
 

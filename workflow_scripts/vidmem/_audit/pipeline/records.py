@@ -161,12 +161,14 @@ class Queries:
         footage: gives their frames. Only whole videos and verification need it.
         roles: HELD_OUT or LEFT_OUT for each query that is a video of the corpus itself.
         given: for samples of a model that may have been given frames.
+        are_controls: whether they are edited copies of training videos. As for real videos, only their best score counts.
     """
 
     features: Mapping[str, ClipFeatures]
     footage: Recordings = lambda _: {}
     roles: Mapping[str, str] = field(default_factory=dict)
     given: GivenFrames = field(default_factory=GivenFrames)
+    are_controls: bool = False
 
     @classmethod
     def of(cls, videos: Mapping[str, Features], settings: Settings, roles: Mapping[str, str] | None = None) -> Queries:

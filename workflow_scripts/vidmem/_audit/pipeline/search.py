@@ -23,7 +23,7 @@ from ..._video_paper.method.content import gsscd
 from ..extract.clip_features import ClipFeatures
 from ..extract.indexing import Describer, Features, as_set, index_video, stored_video
 from ..search.content_search import search_content
-from ..search.full_content import MIN_RESCORED_SCORE, below, rescored_segments
+from ..search.full_content import MIN_REAL_SCORE, MIN_RESCORED_SCORE, below, rescored_segments
 from ..search.full_motion import FullMotion
 from ..search.given_frames import after_inputs, beyond_inputs, counted_from_start, given_pairs
 from ..search.matches import COLUMNS
@@ -59,7 +59,7 @@ class _Pairs(NamedTuple):
         candidates, targets: sample -> the ids of those that are refined with it.
         seeds: the closest keyframes of all pairs that give a match, the best of each sample first.
         are_real: whether the samples are videos of the corpus.
-        min_rescored: see rescored_segments.
+        min_rescored, only_best: see rescored_segments.
     """
 
     samples: Mapping[str, Features]
@@ -69,6 +69,7 @@ class _Pairs(NamedTuple):
     seeds: Mapping[Pair, Seed]
     are_real: bool
     min_rescored: float
+    only_best: bool = False
 
 
 @holding_frames()
@@ -135,8 +136,8 @@ def _search_whole(queries: Queries, corpus: Corpus, settings: Settings) -> tuple
 
     A sample's *target* is the video whose caption prompted it. It is always refined, and gives a match of the metric gsscd_own.
 
-    The queries may be real videos of the corpus itself. They are not matched with their own source. Only their best score
-    outside their duplicates is used, so nothing else is refined.
+    The queries may be real videos of the corpus itself. They are not matched with their own source, and only their best score
+    is used; see _worth_refining.
     """
     top_k = settings.search.top_k
     are_real = bool(queries.roles)
@@ -152,16 +153,13 @@ def _search_whole(queries: Queries, corpus: Corpus, settings: Settings) -> tuple
     if are_real:
         coarse = corpus.sources.without_takes(coarse[coarse["query"] != coarse["reference"]])
         training = [name for name in samples if queries.roles[name] == LEFT_OUT]  # a leak must be refined to verify
-        corpus.versions.prepare(training)
-        own = {name: corpus.versions.same_footage(name) for name in training}
-        refinable = coarse.loc[[match not in own.get(name, ()) for name, match in zip(coarse["query"], coarse["reference"])]]
+        refinable = _worth_refining(coarse, training, corpus, settings)
     ranked = refinable.groupby("query")["reference"].agg(list)
     candidates = {name: ranked.get(name, [])[: n_candidates[name]] for name in samples}
 
     prompted = zip(queries.clips["clip_id"], queries.clips.get("target", ()))
     targets = {name: target for name, target in prompted if name in samples}
-    closest = coarse.groupby("query").head(MIN_CANDIDATES)["reference"] if settings.describe_fully else ()
-    sources = videos_of(corpus, set(chain(targets.values(), closest, *candidates.values())), settings)
+    sources = videos_of(corpus, set(chain(targets.values(), *candidates.values())), settings)
     targets = {name: target for name, target in targets.items() if target in sources}
 
     seeds = _seeds_of_scan(coarse, candidates, top_k)
@@ -169,9 +167,25 @@ def _search_whole(queries: Queries, corpus: Corpus, settings: Settings) -> tuple
         seeds[name, target] = closest_keyframes(samples[name], sources[target])
     # The best match of a sample that was given frames is its input, so its further matches matter, too.
     min_rescored = MIN_EMBEDDED_SCORE if queries.given.frame_lists else MIN_RESCORED_SCORE
-    pairs = _Pairs(samples, sources, candidates, targets, seeds, are_real, min_rescored)
+    pairs = _Pairs(
+        samples, sources, candidates, targets, seeds, are_real, min_rescored, only_best=are_real or queries.are_controls
+    )
     scored, segments = _scored_segments(pairs, settings)
     return _match_table(scored, targets, corpus, settings), segments
+
+
+def _worth_refining(coarse: pd.DataFrame, training: Sequence[str], corpus: Corpus, settings: Settings) -> pd.DataFrame:
+    """The matches of real videos, without those of some training videos that cannot change a finding.
+
+    Such a video's own footage does not count. After a first pass, neither does any match if even the best one is far off.
+    """
+    corpus.versions.prepare(training)
+    own = {name: corpus.versions.same_footage(name) for name in training}
+    others = coarse.loc[[match not in own.get(name, ()) for name, match in zip(coarse["query"], coarse["reference"])]]
+    if not settings.describe_fully:
+        return others
+    best = others.groupby("query")["score"].transform("max")
+    return others[~others["query"].isin(training) | (settings.describe.scale.at_most(best) >= MIN_REAL_SCORE)]
 
 
 @holding_frames()
@@ -206,16 +220,15 @@ def _after_first_pass(pairs: _Pairs, settings: Settings, describe_fully: Describ
         sample = pairs.samples[name]
         target = pairs.targets.get(name, "")
         rough = _with_coarse_segments(seeds[name], _refined(pairs._replace(samples={name: sample}), settings))
-        closest = [source for _, source in seeds[name]][:MIN_CANDIDATES]
-        among = {source: pairs.sources[source] for source in (*closest, *pairs.candidates[name], target) if source}
-        return rough, rescored_segments(rough, sample, among, describe_fully, pairs.min_rescored, target)
+        among = {source: pairs.sources[source] for source in (*pairs.candidates[name], target) if source}
+        return rough, rescored_segments(rough, sample, among, describe_fully, pairs.min_rescored, target, pairs.only_best)
 
     found = list(progress(in_order(segments_of, sorted(seeds), settings.threads), "refine", len(seeds), "video"))
     rescored = [segment for _, full in found for segment in full]
     segments = _segment_table(rescored)
     is_unread = segments["note"].isin([segment.note for segment in rescored if code_of(segment.note) is Code.NOT_RESCORED])
     scored = segments.assign(preset=is_unread.map({False: describe_fully.computed_by, True: settings.describe.computed_by}))
-    if pairs.are_real:  # their further matches name their duplicates, and stand in for them
+    if pairs.only_best:  # the further matches name duplicates, and stand in for them
         further = _segment_table(segment for rough, _ in found for segment in rough)
         best = further["query"].map(segments.groupby("query")["score"].max()).astype(float)
         further = further.assign(score=below(further["score"], best), preset=settings.describe.computed_by)

@@ -36,7 +36,7 @@ from ..verify.footage import Footage
 from ..verify.grades import LEFT_OUT, SAMPLE, verification_table
 from ..verify.layout import LayoutMatcher
 from ..verify.lettering import plain_pairs
-from ..verify.queries import MAX_TESTS_PER_PART, Query, verify_halves, verify_query
+from ..verify.queries import IS_ROUGH, MAX_TESTS_PER_PART, Query, is_far_off, verify_halves, verify_query
 from ..verify.rivals import COMPARED_ITEMS
 from ..verify.templates import without_templates
 from ..verify.tiny_images import PIXEL_CORRELATION
@@ -47,8 +47,6 @@ QUERIES_PER_FETCH = 32
 """Queries whose footage is fetched together, because each fetch lists a streamed corpus."""
 VIDEOS_PER_TEST_OF_HALVES = 4
 """After a first pass, the halves of one in so many real videos are compared. That rate is told, but sets no threshold."""
-IS_ROUGH = "is_rough"
-"""Column of the pairs whose score comes from the stored descriptors. It matters if they are those of a first pass."""
 
 
 @holding_frames()
@@ -60,7 +58,7 @@ def verify(matches: Matches, settings: Settings) -> Matches:
     """
     pairs, templates = _candidates(matches, settings)
     finder = matches.corpus.versions
-    queries = _queries(pairs, matches)
+    queries = _queries(pairs, matches, is_rough=bool(settings.describe_fully))
     weights = settings.describe.layout_weights
     layouts = settings.layouts or (LayoutMatcher(weights) if weights else None)
 
@@ -155,8 +153,9 @@ def _has_halves_tested(name: str, settings: Settings) -> bool:
 
 
 def _at_full_size(rows: list[dict], matches: Matches, describe: Describer) -> list[dict]:
-    """The rows of the verifier, with the score of the full network for each that has one of the first pass."""
-    rough = [row for row in rows if row.get(IS_ROUGH)]
+    """The rows of the verifier, with the score of the full network for each that has one of the first pass and matters."""
+    roles, scale = matches.queries.roles, _scale(matches)
+    rough = [row for row in rows if row.get(IS_ROUGH) and not is_far_off(row, roles.get(row["query"], SAMPLE), scale)]
     footage = Footage(matches.queries.footage, matches.corpus.footage)
     if rough:
         footage.prefetch(rough)
@@ -193,12 +192,16 @@ def _candidates(matches: Matches, settings: Settings) -> tuple[pd.DataFrame, pd.
     pairs, templates = without_templates(
         features, pairs, references, roles.keys(), matches.queries.footage, matches.corpus.footage
     )
-    pairs = pairs.assign(**{IS_ROUGH: pairs[IS_ROUGH].ne(False)})
+    pairs = pairs.assign(**{IS_ROUGH: pairs[IS_ROUGH].ne(False) & bool(settings.describe_fully)})
     return matches.corpus.sources.without_takes(pairs), templates.assign(**{IS_ROUGH: True})
 
 
-def _queries(pairs: pd.DataFrame, matches: Matches) -> list[Query]:
-    """The pairs grouped by query, in the order of the ids. Queries without descriptors are searched again, by thumbnails."""
+def _queries(pairs: pd.DataFrame, matches: Matches, is_rough: bool) -> list[Query]:
+    """The pairs grouped by query, in the order of the ids. Queries without descriptors are searched again, by thumbnails.
+
+    Args:
+        is_rough: whether the stored descriptors are those of a first pass.
+    """
     features = matches.queries.features["content"]
     references = matches.corpus.references["content"]
     roles = matches.queries.roles
@@ -207,7 +210,7 @@ def _queries(pairs: pd.DataFrame, matches: Matches) -> list[Query]:
         ranked.setdefault(match["query"], []).append(match)
     plain = {name for name in ranked if roles.get(name) != LEFT_OUT and not features.of(name).any()}
     ranked |= plain_pairs(sorted(plain), features, references, matches.queries.footage, matches.corpus.footage)
-    _add_pixel_neighbours({name: own for name, own in ranked.items() if name not in plain}, matches)
+    _add_pixel_neighbours({name: own for name, own in ranked.items() if name not in plain}, matches, is_rough)
     versions = _versions_of_best(pairs, matches)
     return [
         Query(name, ranked[name], roles.get(name, SAMPLE), name in plain, versions.get(name, frozenset()), _scale(matches))
@@ -215,7 +218,7 @@ def _queries(pairs: pd.DataFrame, matches: Matches) -> list[Query]:
     ]
 
 
-def _add_pixel_neighbours(ranked: dict[str, list[Match]], matches: Matches) -> None:
+def _add_pixel_neighbours(ranked: dict[str, list[Match]], matches: Matches, is_rough: bool) -> None:
     """Mark the matches of each tiny image that are nearest by pixels, and append those that SSCD has not found."""
     nearest = matches.corpus.tiny_images.pairs(sorted(ranked), matches.queries.features["content"], matches.queries.footage)
     if matches.queries.roles:
@@ -225,7 +228,7 @@ def _add_pixel_neighbours(ranked: dict[str, list[Match]], matches: Matches) -> N
         if known := next((match for match in own if match["reference"] == pair["reference"]), None):
             known[PIXEL_CORRELATION] = pair[PIXEL_CORRELATION]
         else:
-            own.append(pair | {IS_ROUGH: True})
+            own.append(pair | {IS_ROUGH: is_rough})
 
 
 def _verifier_for(batch: Sequence[Query], matches: Matches, layouts: LayoutMatcher | None) -> Verifier:
