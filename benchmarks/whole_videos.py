@@ -1,11 +1,11 @@
 """What an audit of whole videos costs: against simpler tools, on more cores, and with more footage.
 
-    python benchmarks/whole_videos.py cost SET WORK        SET has training/, generated/ and truth.csv (generated, training)
-    python benchmarks/whole_videos.py peers SET WORK       the same, with `pip install perception vpdq`
+    python benchmarks/whole_videos.py peers SET WORK       after `pip install perception vpdq`
     python benchmarks/whole_videos.py cores SET WORK
     python benchmarks/whole_videos.py length FILM SAMPLES WORK [options of vidmem]
     python benchmarks/whole_videos.py clips FILM SAMPLES WORK [options of vidmem]
 
+SET has training/, generated/ and truth.csv (generated, kind, training).
 Each audit starts with an empty cache, and leaves its results in a folder of WORK. Times are printed as ratios of one run.
 """
 
@@ -94,7 +94,7 @@ def by_vpdq(folder):
     return found, time.process_time() - began
 
 
-def cost(folder, work, with_peers):
+def peers(folder, work):
     folders, found = ["--training", folder / "training", "--generated", folder / "generated"], {}
     weights = use_sscd(work)
     # The speed of a shared machine changes from minute to minute. Taking turns on one core, all see the same changes.
@@ -103,8 +103,7 @@ def cost(folder, work, with_peers):
         runs = {target: pool.submit(vidmem, work / target, target, *folders) for target in ("content", "audit")}
         sscd = describer(PRESETS["sscd-288"], weights)
         found["SSCD at 1 and 4 frames a second"] = baseline = scanned(folder, sscd, (1, 4), 0.5)
-        if with_peers:
-            found |= {"pHash at 8 frames a second": scanned(folder, hashes, (8, 8), 0.6), "vPDQ": by_vpdq(folder)}
+        found |= {"pHash at 8 frames a second": scanned(folder, hashes, (8, 8), 0.6), "vPDQ": by_vpdq(folder)}
     for target, run in runs.items():
         rows = pd.read_csv(work / target / "results/run/content.csv").query("flagged").drop_duplicates("generated_file")
         found[f"vidmem {target}"] = dict(zip(rows["generated_file"], rows["training_file"])), run.result()[0]
@@ -150,8 +149,8 @@ def growth(film, samples, work, sizes, options):
 if __name__ == "__main__":
     mode, paths = sys.argv[1], [Path(word).resolve() for word in sys.argv[2:5]]
     use_sscd(paths[-1])
-    if mode in ("cost", "peers"):
-        cost(*paths, with_peers=mode == "peers")
+    if mode == "peers":
+        peers(*paths)
     elif mode == "cores":
         cores(*paths)
     else:

@@ -10,8 +10,8 @@ The jobs of a run share one in the run's folder, and a single process has one in
 Special cases:
     * The feature cache keeps descriptors and flow of each file, and the alignment and verification of each pair. It keeps no
       regions and no indexes.
-    * Frames, grey thumbnails, keypoints and previews stay with the run or the call. A first pass keeps neither frames nor
-      thumbnails of the videos that it only scans.
+    * Frames, grey thumbnails, keypoints, previews and the encoded fields of a motion metric stay with the run or the call. A
+      first pass keeps neither frames nor thumbnails of the videos that it only scans.
     * Frames are not compressed, so a minute of 16:9 video takes 170 MB. Once there is no room for frames, a video's flow is
       computed while it is read, which delays the answer on content.
     * A folder or `false` in the configuration or in a call overrides `VIDMEM_CACHE`. A folder that you name must be writable,
@@ -193,7 +193,7 @@ class Cache:
         self._say_once("full", f"has stopped saving: {reason}. Results stay the same, but take longer. Hint: {self._hint}")
 
     def _drop_frames(self) -> None:
-        """Give back room, because results may count against the same quota. Frames are large, and quick to decode again."""
+        """Give back room, because results may count against the same quota. Frames and flow are large, and need no network."""
 
         def drop(database: sqlite3.Connection, _: list[bytes]) -> None:
             # A journal would need room. If this process is killed without one, the damaged file is replaced.

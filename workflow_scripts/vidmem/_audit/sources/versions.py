@@ -3,6 +3,7 @@
 Special cases:
     * Videos cost more to test than images, so a real video is compared only with its most similar neighbours. But a rival that
       contests a copy is always tested for being a version, and so is the verified match of a real item.
+    * A file that resembles several takes of a source is compared only with the closest, unless it scores 0.95 with others.
     * A sample with several copied shots may be reported with only one source, if the versions of that source fill its list of
       candidates.
     * If samples are longer than the training videos, a first pass draws further real videos. Versions among these do not count
