@@ -39,12 +39,13 @@ class Way(NamedTuple):
     after: str = ""
 
 
-def ways_into(folder: Path) -> dict[str, Way]:
+def ways_into(folder: Path, work: Path) -> dict[str, Way]:
     """The rows of the table for one set. Commands for single files take the first sample and the first training file."""
+    vectors = work / f"{folder.name}.npy"
     training, generated = folder / "training", folder / "generated"
     original, sample = min(training.iterdir()), min(generated.iterdir())
     naive = BENCHMARKS / "naive.py"
-    scan = (naive, "scan", training, generated, "vectors.npy")
+    scan = (naive, "scan", training, generated, vectors)
     compare = (naive, "scan", original, sample, "pair.npy")
     duplicates = (naive, "duplicates", training)
     passes = BENCHMARKS / "denoiser_passes.py"
@@ -62,7 +63,7 @@ def ways_into(folder: Path) -> dict[str, Way]:
         "content": Way(command("content", *folders, "--cores", "1"), scan),
         "duplicates": Way(command("duplicates", training, "--cores", "1"), duplicates),
         "split": Way(command("split", training, "--out", "split", "--cores", "1"), duplicates),
-        "find": Way(command("find", original, "--cores", "1"), (naive, "find", "vectors.npy", original), after="audit"),
+        "find": Way(command("find", original, "--cores", "1"), (naive, "find", vectors, original), after="audit"),
         "compare": Way(command("compare", sample, original), compare),
         "invert": Way(command("invert", sample, "--model", f"{passes}:load", "--max-steps", "40"), (passes,)),
         "vidmem.scan": Way(call("vidmem.scan({training!r}, {generated!r})"), scan),
@@ -85,7 +86,7 @@ def cpu_seconds(words: Words, folder: Path) -> float:
 
 def column(folder: Path, names: Sequence[str], work: Path) -> dict[str, str]:
     """Way -> its cell of the table for one set. A script that stands beside several ways runs once."""
-    ways = ways_into(folder)
+    ways = ways_into(folder, work)
     naive_seconds: dict[Words, float] = {}
 
     @cache
@@ -111,7 +112,7 @@ def main() -> None:
     parser.add_argument("sets", type=Path, nargs="+", metavar="SET")
     parser.add_argument("--only", nargs="+", metavar="WAY", help="rows of the table, such as audit or vidmem.scan")
     given = parser.parse_args()
-    known = list(ways_into(given.sets[0]))
+    known = list(ways_into(given.sets[0], given.work))
     if unknown := set(given.only or ()) - set(known):
         parser.error(f"expected ways among {', '.join(known)}, got {', '.join(sorted(unknown))}")
     names = [name for name in known if name in (given.only or known)]

@@ -16,7 +16,7 @@ Special cases:
       computed while it is read, which delays the answer on content.
     * A folder or `false` in the configuration or in a call overrides `VIDMEM_CACHE`. A folder that you name must be writable,
       or the run stops before its first job.
-    * A disk quota shows only when a write fails. The cache then stops saving, and deletes its largest kinds of entries to make
+    * A disk quota shows only when a write fails. The cache then stops saving, and deletes its large entries to make
       room for results. The run warns once.
     * If a file of the cache stays locked or cannot be written, the job goes on without it, and the run says so when it ends.
 """
@@ -75,6 +75,8 @@ MIN_FREE_BYTES = 10**9
 """Room that the cache leaves on its disk, because results must still fit."""
 PROBE_BYTES = 2**20
 """Bytes that are written on trial, to learn why SQLite could not write."""
+LARGE_BYTES = 2**14
+"""Size above which a value is deleted when a quota is used up: the flow of two seconds, or the descriptors of sixteen."""
 FRAMES_AGE_S = 30 * 86400
 """Pixels count as so much older than they are, and so do raw values; both add up. They are large, and need no network."""
 SETTLED_S = 2.0
@@ -181,7 +183,7 @@ class Cache:
         if reason := _why_no_room(error, database_of(self.folder, number)):
             if not self.is_full:
                 self._stop_saving(reason)
-                self._drop_frames()
+                self._drop_large_values()
             return
         self._say_once("fault", f"is left out for now: {error}")
         # One holder that does not let go has one file. Other faults are those of the folder.
@@ -192,12 +194,13 @@ class Cache:
         self._full_until = time.monotonic() + PAUSE_S
         self._say_once("full", f"has stopped saving: {reason}. Results stay the same, but take longer. Hint: {self._hint}")
 
-    def _drop_frames(self) -> None:
-        """Give back room, because results may count against the same quota. Frames and flow are large, and need no network."""
+    def _drop_large_values(self) -> None:
+        """Give back room, because results may count against the same quota. The large values are mostly frames and flow."""
 
         def drop(database: sqlite3.Connection, _: list[bytes]) -> None:
             # A journal would need room. If this process is killed without one, the damaged file is replaced.
-            database.executescript("PRAGMA journal_mode = OFF; DELETE FROM entries WHERE age > 0;")
+            database.execute("PRAGMA journal_mode = OFF")
+            database.execute("DELETE FROM entries WHERE length(value) > ?", (LARGE_BYTES,))
 
         for path in (database_of(self.folder, number) for number in range(N_FILES)):
             with suppress(OSError, sqlite3.Error):
@@ -377,8 +380,9 @@ class Entry:
         parts: all that determines the value: texts, numbers, arrays, sequences of them, and functions that give the hash
             of a file. Nothing is kept if such a function fails, or gives another hash when the value is saved.
             Entries with the same first part share a file, and are loaded together at the price of one.
-        are_frames: whether the value shows anything of an image. It then stays with the run or the call. Any other value
-            outlives the user's files, so it must hold no name, path or caption either.
+        are_frames: whether the value stays with the run or the call. It must if it shows anything of an image, and should if
+            it is large and quick to compute. Any other value outlives the user's files, so it must hold no name, path or
+            caption either.
         raw: whether the value is stored uncompressed. Compressing frames costs more than decoding them again.
     """
 

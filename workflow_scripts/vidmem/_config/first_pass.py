@@ -5,8 +5,8 @@ Special cases:
     * Images get a first pass only on request, which also gives their run `coverage: whole`.
     * A stored run keeps its choice until you give the other option, and `vidmem find` searches as its audit did. Together with
       a configuration file, the option holds for that command only.
-    * Up to five times as many real videos are searched if they are shorter than the samples, and must be combined. Only a
-      quarter of the real videos serve to check the verifier, because that check sets no threshold.
+    * Up to five times as many real videos are searched if they are shorter than the samples, and must be combined. Only an
+      eighth of the real videos serve to check the verifier, because that check sets no threshold.
 """
 
 from __future__ import annotations

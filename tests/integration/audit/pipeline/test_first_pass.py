@@ -15,6 +15,7 @@ from vidmem._audit.extract.descriptors import PRESETS, describer
 from vidmem._audit.extract.indexing import Describer, index_video
 from vidmem._audit.pipeline import cached_motion
 from vidmem._audit.pipeline import search as search_step
+from vidmem._audit.pipeline import verify as verify_step
 from vidmem._audit.pipeline.calibrate import search_negatives
 from vidmem._audit.pipeline.extract import extract
 from vidmem._audit.pipeline.files import as_queries
@@ -23,7 +24,6 @@ from vidmem._audit.pipeline.records import Corpus, Flow, Queries, Settings
 from vidmem._audit.pipeline.search import search
 from vidmem._audit.search import full_content
 from vidmem._audit.search.references import OpenReferences
-from vidmem._audit.verify import queries
 from vidmem._audit.verify.grades import HELD_OUT, LEFT_OUT
 from vidmem._base.cache import Cache, using
 from vidmem._inputs.datasets import recent_frames
@@ -103,7 +103,7 @@ def negatives_of(videos, settings):
     return tests[tests["role"] == LEFT_OUT].set_index(["query", "counted"]).sort_index()
 
 
-def test_a_training_video_that_resembles_nothing_is_not_read_again_and_the_others_count_as_before(
+def test_a_training_video_that_resembles_nothing_gets_no_full_score_and_the_others_count_as_before(
     real_videos, small, monkeypatch
 ):
     embedded = set()
@@ -117,19 +117,31 @@ def test_a_training_video_that_resembles_nothing_is_not_read_again_and_the_other
     sparing = negatives_of(real_videos, small)
     assert embedded == {"early", "late", "repost"}
 
-    for module in (search_step, queries):
-        monkeypatch.setattr(module, "MIN_REAL_SCORE", -1.0)
-    monkeypatch.setattr(full_content, "MAX_GAIN", 1.0)
+    for module in (search_step, verify_step):
+        monkeypatch.setattr(module, "MIN_RESCORED_SCORE", -1.0)
+    monkeypatch.setattr(full_content, "MAX_SWAP_GAP", 1.0)
     thorough = negatives_of(real_videos, small)
     assert embedded == {*real_videos}
     close, far = ["early", "late", "repost"], ["coffee", "coins"]
     pd.testing.assert_frame_equal(sparing.loc[close], thorough.loc[close])
     assert sparing.loc[("early", False), "verified"].item()  # its repost is named as a duplicate
     for table in (sparing, thorough):
-        assert table.loc[far, "score"].max() < full_content.MIN_REAL_SCORE
+        assert table.loc[far, "score"].max() < full_content.MIN_RESCORED_SCORE
 
 
-def test_a_held_out_video_is_always_read_again_because_it_may_be_a_leak(real_videos, small):
+def test_a_training_video_that_is_not_refined_is_still_verified_and_its_duplicate_gets_a_full_score(
+    real_videos, small, monkeypatch
+):
+    refined = negatives_of(real_videos, small)
+    for module in (search_step, verify_step):
+        monkeypatch.setattr(module, "MIN_RESCORED_SCORE", 2.0)
+    unrefined = negatives_of(real_videos, small)
+    pd.testing.assert_frame_equal(*(table[["tested", "scene", "verified"]] for table in (unrefined, refined)))
+    assert unrefined["scene"].any()
+    pd.testing.assert_series_equal(*(table.loc[table["verified"], "score"] for table in (unrefined, refined)))
+
+
+def test_a_held_out_video_is_always_refined_because_it_may_be_a_leak(real_videos, small):
     far = Queries.of({"coins": real_videos["coins"]}, small)
     corpus = corpus_of(real_videos, small)
     presets = {

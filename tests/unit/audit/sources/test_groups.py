@@ -84,6 +84,13 @@ def test_an_edited_video_is_compared_only_with_the_closest_take_of_a_source(monk
     assert finder.same_footage("film-0") == {"film-4", "edited"}
 
 
+def test_it_is_compared_with_all_takes_that_score_nearly_alike(monkeypatch):
+    takes = takes_of_a_scene(6)
+    edited = takes["film-4"] + 0.9 * np.eye(64)[3] + np.eye(64)[60]  # it scores 0.86 with the take 4, and 0.84 with the take 2
+    finder, _ = finder_of(takes | {"edited": edited}, monkeypatch, lambda *names: names == ("edited", "film-2"))
+    assert finder.same_footage("film-0") == {"film-2", "edited"}
+
+
 def test_a_compilation_is_compared_with_each_take_that_it_shows(monkeypatch):
     takes = takes_of_a_scene(6)
     compilation = np.concatenate([takes["film-2"], takes["film-3"]])

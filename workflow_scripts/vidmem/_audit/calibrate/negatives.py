@@ -7,6 +7,8 @@ Special cases:
     * An excerpt is searched by the stored keyframes of its video, and by at least four, as a sample is. These can span four
       seconds, and so overstate the baseline of shorter samples.
     * By COFS, the middle five seconds of each real video serve as its excerpt, unless a much longer one is needed.
+    * After a first pass, the baselines of OFS-k and WOFS-k use these five seconds, too, unless that metric decides the answer.
+      They can then be too high for shorter samples.
 """
 
 from __future__ import annotations

@@ -219,9 +219,7 @@ class _FlowEstimator(Companion):
         if not self._is_due or not has_motion:
             return video
         try:
-            # Flow hardly shrinks when it is compressed. Unless a network has computed it, it is the first to be evicted.
-            entry = Entry(recording.key, self._cache_key, raw=not self._settings.flow.is_network)
-            flows, measures = entry.get(lambda: self._compute(recording))
+            flows, measures = Entry(recording.key, self._cache_key).get(lambda: self._compute(recording))
         except ClipError as error:
             LOGGER.warning("%s could not be read again: %s", recording.file, error)
             return video

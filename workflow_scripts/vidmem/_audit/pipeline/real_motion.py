@@ -39,7 +39,8 @@ def search_real_motion(
     tables = []
     for metric in corpus.comparison.metrics:
         remaining = excerpts
-        if metric.name in aligning_metrics():
+        is_only_shown = metric is not corpus.comparison.configured
+        if metric.name in aligning_metrics() or (settings.first_pass and is_only_shown):
             of_fixed = search.of_excerpts(metric, fixed.iloc[number::n_parts])
             served = of_fixed[of_fixed["query"].isin(excerpts.loc[is_served, "clip_id"])]
             tables += [of_fixed.assign(is_fixed=True), served.assign(is_fixed=False)]

@@ -23,7 +23,7 @@ from ..._video_paper.method.content import gsscd
 from ..extract.clip_features import ClipFeatures
 from ..extract.indexing import Describer, Features, as_set, index_video, stored_video
 from ..search.content_search import search_content
-from ..search.full_content import MIN_REAL_SCORE, MIN_RESCORED_SCORE, below, rescored_segments
+from ..search.full_content import MIN_RESCORED_SCORE, below, rescored_segments
 from ..search.full_motion import FullMotion
 from ..search.given_frames import after_inputs, beyond_inputs, counted_from_start, given_pairs
 from ..search.matches import COLUMNS
@@ -175,9 +175,10 @@ def _search_whole(queries: Queries, corpus: Corpus, settings: Settings) -> tuple
 
 
 def _worth_refining(coarse: pd.DataFrame, training: Sequence[str], corpus: Corpus, settings: Settings) -> pd.DataFrame:
-    """The matches of real videos, without those of some training videos that cannot change a finding.
+    """The matches of real videos whose exact score can change a finding. `training` names those that are not held out.
 
-    Such a video's own footage does not count. After a first pass, neither does any match if even the best one is far off.
+    Their matches with their own footage never count. After a first pass, a training video whose keyframes stay below
+    MIN_RESCORED_SCORE keeps that score: refinement would hardly lift it to the 0.5 from which it could set the margin.
     """
     corpus.versions.prepare(training)
     own = {name: corpus.versions.same_footage(name) for name in training}
@@ -185,7 +186,7 @@ def _worth_refining(coarse: pd.DataFrame, training: Sequence[str], corpus: Corpu
     if not settings.describe_fully:
         return others
     best = others.groupby("query")["score"].transform("max")
-    return others[~others["query"].isin(training) | (settings.describe.scale.at_most(best) >= MIN_REAL_SCORE)]
+    return others[~others["query"].isin(training) | (settings.describe.scale.at_most(best) >= MIN_RESCORED_SCORE)]
 
 
 @holding_frames()

@@ -24,7 +24,7 @@ from ..calibrate.rival_sources import with_known_scores
 from ..extract.indexing import Describer
 from ..extract.scale import Scale
 from ..footage.frame_by_frame import second_look
-from ..search.full_content import below, best_at_full_size
+from ..search.full_content import MIN_RESCORED_SCORE, below, best_at_full_size
 from ..search.places import Seed
 from ..search.scan_plan import scan_plan
 from ..sources.relations import MIN_ALIKE_SCORE
@@ -36,7 +36,7 @@ from ..verify.footage import Footage
 from ..verify.grades import LEFT_OUT, SAMPLE, verification_table
 from ..verify.layout import LayoutMatcher
 from ..verify.lettering import plain_pairs
-from ..verify.queries import IS_ROUGH, MAX_TESTS_PER_PART, Query, is_far_off, verify_halves, verify_query
+from ..verify.queries import MAX_TESTS_PER_PART, Query, verify_halves, verify_query
 from ..verify.rivals import COMPARED_ITEMS
 from ..verify.templates import without_templates
 from ..verify.tiny_images import PIXEL_CORRELATION
@@ -45,8 +45,10 @@ from .records import Matches, Settings
 
 QUERIES_PER_FETCH = 32
 """Queries whose footage is fetched together, because each fetch lists a streamed corpus."""
-VIDEOS_PER_TEST_OF_HALVES = 4
+VIDEOS_PER_TEST_OF_HALVES = 8
 """After a first pass, the halves of one in so many real videos are compared. That rate is told, but sets no threshold."""
+IS_ROUGH = "is_rough"
+"""Column of the pairs whose score comes from the stored descriptors. It matters if they are those of a first pass."""
 
 
 @holding_frames()
@@ -58,7 +60,7 @@ def verify(matches: Matches, settings: Settings) -> Matches:
     """
     pairs, templates = _candidates(matches, settings)
     finder = matches.corpus.versions
-    queries = _queries(pairs, matches, is_rough=bool(settings.describe_fully))
+    queries = _queries(pairs, matches)
     weights = settings.describe.layout_weights
     layouts = settings.layouts or (LayoutMatcher(weights) if weights else None)
 
@@ -153,9 +155,16 @@ def _has_halves_tested(name: str, settings: Settings) -> bool:
 
 
 def _at_full_size(rows: list[dict], matches: Matches, describe: Describer) -> list[dict]:
-    """The rows of the verifier, with the score of the full network for each that has one of the first pass and matters."""
-    roles, scale = matches.queries.roles, _scale(matches)
-    rough = [row for row in rows if row.get(IS_ROUGH) and not is_far_off(row, roles.get(row["query"], SAMPLE), scale)]
+    """The rows of the verifier, with the score of the full network for each that has one of the first pass.
+
+    A training video keeps a low score, unless it has verified; see _worth_refining in search.py.
+    """
+
+    def matters(row: dict) -> bool:
+        is_close = _scale(matches).at_most(row["score"]) >= MIN_RESCORED_SCORE
+        return bool(is_close or row.get("verified")) or matches.queries.roles.get(row["query"]) != LEFT_OUT
+
+    rough = [row for row in rows if row.get(IS_ROUGH) and matters(row)]
     footage = Footage(matches.queries.footage, matches.corpus.footage)
     if rough:
         footage.prefetch(rough)
@@ -192,16 +201,12 @@ def _candidates(matches: Matches, settings: Settings) -> tuple[pd.DataFrame, pd.
     pairs, templates = without_templates(
         features, pairs, references, roles.keys(), matches.queries.footage, matches.corpus.footage
     )
-    pairs = pairs.assign(**{IS_ROUGH: pairs[IS_ROUGH].ne(False) & bool(settings.describe_fully)})
+    pairs = pairs.assign(**{IS_ROUGH: pairs[IS_ROUGH].ne(False)})
     return matches.corpus.sources.without_takes(pairs), templates.assign(**{IS_ROUGH: True})
 
 
-def _queries(pairs: pd.DataFrame, matches: Matches, is_rough: bool) -> list[Query]:
-    """The pairs grouped by query, in the order of the ids. Queries without descriptors are searched again, by thumbnails.
-
-    Args:
-        is_rough: whether the stored descriptors are those of a first pass.
-    """
+def _queries(pairs: pd.DataFrame, matches: Matches) -> list[Query]:
+    """The pairs grouped by query, in the order of the ids. Queries without descriptors are searched again, by thumbnails."""
     features = matches.queries.features["content"]
     references = matches.corpus.references["content"]
     roles = matches.queries.roles
@@ -210,7 +215,7 @@ def _queries(pairs: pd.DataFrame, matches: Matches, is_rough: bool) -> list[Quer
         ranked.setdefault(match["query"], []).append(match)
     plain = {name for name in ranked if roles.get(name) != LEFT_OUT and not features.of(name).any()}
     ranked |= plain_pairs(sorted(plain), features, references, matches.queries.footage, matches.corpus.footage)
-    _add_pixel_neighbours({name: own for name, own in ranked.items() if name not in plain}, matches, is_rough)
+    _add_pixel_neighbours({name: own for name, own in ranked.items() if name not in plain}, matches)
     versions = _versions_of_best(pairs, matches)
     return [
         Query(name, ranked[name], roles.get(name, SAMPLE), name in plain, versions.get(name, frozenset()), _scale(matches))
@@ -218,7 +223,7 @@ def _queries(pairs: pd.DataFrame, matches: Matches, is_rough: bool) -> list[Quer
     ]
 
 
-def _add_pixel_neighbours(ranked: dict[str, list[Match]], matches: Matches, is_rough: bool) -> None:
+def _add_pixel_neighbours(ranked: dict[str, list[Match]], matches: Matches) -> None:
     """Mark the matches of each tiny image that are nearest by pixels, and append those that SSCD has not found."""
     nearest = matches.corpus.tiny_images.pairs(sorted(ranked), matches.queries.features["content"], matches.queries.footage)
     if matches.queries.roles:
@@ -228,7 +233,7 @@ def _add_pixel_neighbours(ranked: dict[str, list[Match]], matches: Matches, is_r
         if known := next((match for match in own if match["reference"] == pair["reference"]), None):
             known[PIXEL_CORRELATION] = pair[PIXEL_CORRELATION]
         else:
-            own.append(pair | {IS_ROUGH: is_rough})
+            own.append(pair | {IS_ROUGH: True})
 
 
 def _verifier_for(batch: Sequence[Query], matches: Matches, layouts: LayoutMatcher | None) -> Verifier:

@@ -1,7 +1,7 @@
 """After a first pass: score the best matches by content again, with the full network.
 
 Samples and real videos go through the same rule, so that the scores of one are a baseline for the other. Only a training video
-that resembles no other source keeps the score of its keyframes, which is the higher one; see MIN_REAL_SCORE.
+whose best match is below MIN_RESCORED_SCORE keeps the score of its keyframes. It is still verified as a sample is.
 
 Special cases:
     * The second-best training video is scored again from 0.3 on, and the video whose caption prompted the sample always is.
@@ -33,12 +33,9 @@ from .places import ALIGNED_REACH_S, MIN_EMBEDDED_SCORE, Seed
 from .segments import Segment
 
 MIN_RESCORED_SCORE = 0.4
-"""Score in the first pass from which a match is scored again, although it is not the best. The two differ by about 0.04."""
-MIN_REAL_SCORE = 0.35
-"""Score in the first pass from which the match of a training video is read again. At full size, the best of many unrelated
-videos scores about 0.07 less. So a match below this would be neither tested by the verifier, nor flagged, nor memorized."""
-MAX_GAIN = 0.04
-"""By so much a score may rise at full size. Most of them fall."""
+"""Score in the first pass from which a match is scored again, although it is not the best."""
+MAX_SWAP_GAP = 0.05
+"""The full network seldom swaps two matches whose scores in the first pass differ by more than this."""
 FURTHER_PAIRS = 2
 """Pairs of keyframes that are also tried for the best match from that score on. The two sizes prefer other frames."""
 NOT_RESCORED = "scored by the first pass"
@@ -71,7 +68,7 @@ def rescored_segments(
         sources: the training videos that may be read.
         min_score: see MIN_RESCORED_SCORE.
         target: a training video whose best segment is scored in any case.
-        only_best: whether only the best score is needed. A segment that cannot overtake it is then left out.
+        only_best: whether only the best score is needed. Segments that are far behind it are then left out.
     """
     ranked = sorted((one for one in segments if one.reference in sources), key=lambda one: (-one.score, one.reference))
     of_target = next((segment for segment in ranked if segment.reference == target), None)
@@ -79,9 +76,9 @@ def rescored_segments(
     at_most = sample.scale.at_most
     others = (one for one in ranked if one.reference != ranked[0].reference and at_most(one.score) >= MIN_EMBEDDED_SCORE)
     runner_up = next(others, None)
-    rescored: list[Segment] = []
+    rescored = []
     for segment in ranked:
-        if only_best and any(sample.scale.at_least(one.score) >= at_most(segment.score) + MAX_GAIN for one in rescored):
+        if only_best and at_most(segment.score) < sample.scale.at_least(ranked[0].score) - MAX_SWAP_GAP:
             break
         is_best = segment is ranked[0]
         is_close = at_most(segment.score) >= min_score

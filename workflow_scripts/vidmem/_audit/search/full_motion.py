@@ -28,7 +28,7 @@ from ...errors import ClipError, VidmemError
 from ..extract.clip_features import ClipFeatures
 from .exact_motion import MotionBlock, MotionMatch, motion_block
 from .motion_rivals import RIVALS, is_own
-from .motion_segments import Aligner, aligner_of
+from .motion_segments import CANDIDATES, Aligner, aligner_of
 from .references import Candidates
 
 CANDIDATES_PER_VIEW = 12
@@ -37,6 +37,8 @@ MIN_RESCORED_SCORE = 0.4
 """Score in the first pass from which the best match is aligned again. About one unrelated real video in ten reaches it."""
 MAX_RESCORED_MATCHES = 2
 """Matches of a query that are aligned again. The rough flow may swap the best two."""
+MAX_SWAP_GAP = 0.1
+"""It does so only if their rough scores differ by less than this."""
 ROUGH_ERROR = 0.03
 """By about so much rough rivals may lower a score too far, because the noise of their flow has helped to select them."""
 MAX_WHOLE_QUERY = 64
@@ -69,11 +71,11 @@ class FullMotion:
     threshold: float
     unread: list[MotionMatch] = field(default_factory=list)
 
-    def shortlist(self, block: MotionBlock, found: Candidates) -> Candidates:
-        """The candidates that are compared with a query that resembles nothing. A real video also keeps itself."""
+    def shortlist(self, block: MotionBlock, found: Candidates, count: int = CANDIDATES_PER_VIEW) -> Candidates:
+        """The best `count` candidates of each query in each view. A real video also keeps itself."""
         videos = np.vectorize(video_of, [str])
         is_other = (found.names != "") & (videos(found.names) != videos(block.clip_ids)[:, None])
-        is_spare = is_other & (is_other.cumsum(axis=1) > max(self.top_k, CANDIDATES_PER_VIEW))
+        is_spare = is_other & (is_other.cumsum(axis=1) > max(self.top_k, count))
         return Candidates(found.scores, np.where(is_spare, "", found.names))
 
     def matches(
@@ -91,7 +93,8 @@ class FullMotion:
         if not close:
             return judged
         is_close = np.isin(block.clip_ids, list(close.values()))
-        ranked = align(Candidates(found.scores, np.where(is_close[:, None], found.names, "")))
+        of_close = Candidates(found.scores, np.where(is_close[:, None], found.names, ""))
+        ranked = align(self.shortlist(block, of_close, CANDIDATES))
         rough = [ranked[number] for number in close]
         rescore = partial(self._with_rescored, rule=rule, sides=sides)
         full = [rescore(matches, _close_references(own)) for matches, own in zip(rough, judge(rough))]
@@ -187,7 +190,8 @@ def _best_score(matches: Sequence[MotionMatch]) -> float:
 
 def _close_references(matches: Sequence[MotionMatch]) -> list[str]:
     """The training videos that are aligned with a query again, from its matches in the first pass."""
-    close = [match.reference for match in matches if not is_own(match) and (match.score or 0.0) >= MIN_RESCORED_SCORE]
+    least = max(MIN_RESCORED_SCORE, _best_score(matches) - MAX_SWAP_GAP)
+    close = [match.reference for match in matches if not is_own(match) and (match.score or 0.0) >= least]
     return close[:MAX_RESCORED_MATCHES]
 
 

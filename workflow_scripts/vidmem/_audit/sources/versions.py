@@ -3,7 +3,7 @@
 Special cases:
     * Videos cost more to test than images, so a real video is compared only with its most similar neighbours. But a rival that
       contests a copy is always tested for being a version, and so is the verified match of a real item.
-    * A file that resembles several takes of a source is compared only with the closest, unless it scores 0.95 with others.
+    * A video that resembles several takes of a source is compared only with the closest ones, and with any that scores 0.95.
     * A sample with several copied shots may be reported with only one source, if the versions of that source fill its list of
       candidates.
     * If samples are longer than the training videos, a first pass draws further real videos. Versions among these do not count
@@ -12,7 +12,7 @@ Special cases:
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cache, lru_cache
 from itertools import islice
 
@@ -46,6 +46,8 @@ LIKELY_VERSION_SCORES = (0.6, 0.9, 0.95, 0.95)
 """GSSCD from which the nearest, second, third and fourth neighbour of a real video are tried. The verifier finds the rest."""
 MIN_TESTED_TAKE_SCORE = 0.95
 """GSSCD from which a video is tested although it has a member's stated source. It is no rival anyway, and costs much."""
+TAKE_SCORE_TOLERANCE = 0.05
+"""By so much an edited copy may score higher with another take than with its original. Takes of one camera score alike."""
 CROWD_TOLERANCE = 0.1
 """A deeper scan of a large corpus also serves the items whose neighbours lie at most so much farther off, in GSSCD."""
 KEPT_VIDEOS = 256
@@ -148,16 +150,16 @@ class VersionFinder:
     def _around(self, item: str) -> Iterator[Versions]:
         """The versions of an item and of its takes. This serves every real item, so it skips unlikely ones."""
         own = Versions((item,))
-        if self._may_join_sources(item):
+        if self._may_join_sources(item, {}):
             own = self.of(item)
             yield own
         takes = self._takes(item, own)
         self._scan(set(takes) - self._neighbours.keys())
-        tried: set[str] = set()
+        best_scores: dict[str, float] = {}
         for take in sorted(takes, key=lambda take: max(self._elsewhere(take).values(), default=0.0), reverse=True):
-            if self._may_join_sources(take, tried):
+            if self._may_join_sources(take, best_scores):
                 yield self.of(take)
-            tried.update(islice(self._elsewhere(take), 1))
+            best_scores = dict(islice(self._elsewhere(take).items(), 1)) | best_scores
 
     def _elsewhere(self, item: str) -> dict[str, float]:
         """The look-alikes of an item in other sources, the best first -> their scores."""
@@ -176,12 +178,11 @@ class VersionFinder:
         known = versions.members
         return [name for name in self._alike(item) if self._sources.of(name) in stated and name not in known][:MAX_TESTED_TAKES]
 
-    def _may_join_sources(self, item: str, tried: Collection[str] = ()) -> bool:
+    def _may_join_sources(self, item: str, best_scores: Mapping[str, float]) -> bool:
         """Whether an item may have a version in another source. Videos cost more, so only the likeliest pairs are tried.
 
         Args:
-            tried: files that were compared with a closer take of its source. An edited copy is closest to its original, so
-                they are compared again only if they are very close, as a compilation of several takes is.
+            best_scores: files that were compared with a closer take of its source -> their score with that take.
         """
         if item in self._known:
             return True
@@ -191,7 +192,9 @@ class VersionFinder:
         if not self._references.scale.is_sscd:  # only the rank says what is likely
             return any(self._link(item, name) for name in islice(others, 1))
         likely = (name for name, least in zip(others, LIKELY_VERSION_SCORES) if others[name] >= least)
-        return any(self._link(item, name) for name in likely if name not in tried or others[name] >= MIN_TESTED_TAKE_SCORE)
+        # An edited copy is about as close to its original as to any other take. A compilation is very close to several.
+        least_scores = {name: min(score - TAKE_SCORE_TOLERANCE, MIN_TESTED_TAKE_SCORE) for name, score in best_scores.items()}
+        return any(self._link(item, name) for name in likely if others[name] >= least_scores.get(name, 0.0))
 
     def _scan(self, items: set[str]) -> None:
         names = sorted(items)

@@ -19,7 +19,6 @@ import pandas as pd
 
 from ...errors import ClipError, VidmemError
 from ..extract.scale import SSCD_SCALE, Scale
-from ..search.full_content import MIN_REAL_SCORE
 from .candidates import MIN_TESTED_SCORE, RIVAL_CANDIDATES, Match
 from .copies import Finding
 from .grades import LEFT_OUT, OTHER_MOMENT, SAMPLE
@@ -37,8 +36,6 @@ PIXEL_RIVALS = 2
 """Rivals of a tiny image that are chosen by their pixels. They are compared first."""
 PART_MARGIN_S = 0.25
 """Seconds before and after a segment within which another match concerns the same part of the sample."""
-IS_ROUGH = "is_rough"
-"""Column of the pairs whose score comes from the descriptors of a first pass."""
 
 
 class Relations(Protocol):
@@ -78,9 +75,7 @@ class Query(NamedTuple):
 
     def is_worth_testing(self, match: Match) -> bool:
         """Whether a match scores high enough. Those of a plain query have no score."""
-        if self.is_plain:
-            return True
-        return self.scale.at_most(match["score"]) >= MIN_TESTED_SCORE and not is_far_off(match, self.role, self.scale)
+        return self.is_plain or self.scale.at_most(match["score"]) >= MIN_TESTED_SCORE
 
     def rivals_of(self, match: Match, versions: Collection[str] = ()) -> list[Match]:
         """The best match with each other training item, best first. A few `versions` stay, marked by `is_version`."""
@@ -92,11 +87,6 @@ class Query(NamedTuple):
         others = [*nearest.values(), *(other for other in others if other["reference"] not in nearest)][:RIVAL_CANDIDATES]
         marked = [other | {"is_version": True} for other in ranked if other["reference"] in versions][:COMPARED_ITEMS]
         return sorted(others + marked, key=lambda other: -other["score"])
-
-
-def is_far_off(match: Match, role: str, scale: Scale) -> bool:
-    """Whether the match of a training video keeps its score of the first pass, and is not read again; see MIN_REAL_SCORE."""
-    return role == LEFT_OUT and bool(match.get(IS_ROUGH)) and scale.at_most(match["score"]) < MIN_REAL_SCORE
 
 
 def verify_query(query: Query, verifier: Verifier, relations: Relations) -> list[dict]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from itertools import accumulate
 
+import cv2
 import numpy as np
 
 from ..._base.reasons import Code, Reason
@@ -78,7 +79,7 @@ def frame_information(frames: np.ndarray) -> float:
     """
     entropies = []
     for frame in grey_levels(frames):
-        shares = np.bincount((frame / 4).astype(np.int64).ravel(), minlength=64) / frame.size
+        shares = cv2.calcHist([frame.astype(np.uint8)], [0], None, [64], [0, 256]).astype(np.float64) / frame.size
         shares = shares[shares > 0]
         entropies.append(-float((shares * np.log2(shares)).sum()))
     return abs(float(np.mean(entropies)))

@@ -274,7 +274,8 @@ class Video:
             if shown.spoils and held:
                 held[-1] = replace(held[-1], damaged=True)
             held.append(shown)
-            while len(held) > min(max(1, self._delay), _HELD_BYTES // _bytes_of(shown.frame)):
+            most = min(max(1, self._delay), _HELD_BYTES // _bytes_of(shown.frame))
+            while len(held) > most:
                 yield self._ended(held.popleft())
         yield from map(self._ended, held)
 
