@@ -84,7 +84,7 @@ class Thumbnail(NamedTuple):
 
     @staticmethod
     def halved(grey: np.ndarray) -> np.ndarray:
-        """The same of a frame that is grey already, uint8 [h, w]."""
+        """The grey levels of the thumbnail of a frame that is grey already, uint8 [h, w]."""
         while min(grey.shape) > MAX_THUMBNAIL_SIDE:
             grey = cv2.resize(grey, None, fx=0.5, fy=0.5, interpolation=cv2.INTER_AREA)
         return grey
