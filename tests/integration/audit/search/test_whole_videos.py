@@ -163,7 +163,17 @@ def test_a_negative_has_the_stored_keyframes_of_a_sample_of_its_length(describe,
 def test_a_short_video_has_as_many_keyframes_as_a_negative_as_it_has_as_a_sample(describe, tmp_path):
     recording = Recording.of_item(item_of(write(tmp_path / "a.mp4", seconds("one", 0, 2))), WANTED)
     negative = excerpt_of(index_video(recording, describe, False), 0, 16, describe)
-    assert np.array_equal(negative.descriptors, index_video(recording, describe, True).descriptors)
+    assert len(negative.keyframes) == len(index_video(recording, describe, True).keyframes)
+    numbers = (negative.keyframes + negative.recording.offset).astype(int)
+    assert np.array_equal(negative.descriptors, index_video(recording, describe, True, every_frame=True).descriptors[numbers])
+
+
+def test_a_short_negative_embeds_only_the_keyframes_that_it_lacks(describe, tmp_path, monkeypatch):
+    stored = index_video(Recording.of_item(item_of(write(tmp_path / "a.mp4", seconds("one", 0, 2))), WANTED), describe, False)
+    counts, embed = [], describe.of_inputs
+    monkeypatch.setattr(describe, "of_inputs", lambda inputs: counts.append(len(inputs)) or embed(inputs))
+    negative = excerpt_of(stored, 0, 16, describe)
+    assert (len(stored.keyframes), counts, len(negative.keyframes)) == (2, [2], 4)
 
 
 @pytest.mark.parametrize("piece", [5, 16, 37])

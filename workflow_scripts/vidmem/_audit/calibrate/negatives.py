@@ -21,10 +21,10 @@ import pandas as pd
 from ..._base.clip_table import REFERENCE_SPLITS, choose_negatives, usable
 from ..._base.seeding import random_stream, seed_of
 from ..._inputs.datasets.recording import Recording
-from ..._inputs.video.keyframes import EVERY_S, FEWEST, spacing
+from ..._inputs.video.keyframes import EVERY_S, FEWEST, frames_between, spacing
 from ..._metrics.registry import GSSCD
 from ..extract.clip_features import ClipFeatures
-from ..extract.indexing import Describer, Features, index_video
+from ..extract.indexing import Describer, Features, with_keyframes
 from .calibration import negative_rows
 from .scenes import choose_background, with_duplicates
 
@@ -114,14 +114,15 @@ def excerpt_of(video: Features, first: int, count: int, describe: Describer) -> 
     """The stored keyframes of `count` frames from `first` on, with the frames that they stand for.
 
     A short sample has four keyframes, and a negative with fewer would score too low. So the nearest ones fill up the excerpt.
-    A video that has too few is indexed once more, as a whole. Neither depends on the exact length of a sample.
+    A video that has too few gets further ones. Neither depends on the exact length of a sample.
 
     Raises:
         ClipError: such a video cannot be read again.
     """
     recording, wanted, every = video.recording, min(count, FEWEST), spacing(video.recording.fps)
     if len(video.keyframes) < wanted:
-        video, every = index_video(recording, describe, sample=True), spacing(recording.fps, recording.frames)
+        every = spacing(recording.fps, recording.frames)
+        video = with_keyframes(video, frames_between(video.keyframes, recording.frames, every // 2), describe)
     chosen = excerpt_keyframes(video.keyframes, first, count)
     reach = every // 2 * (count > 1)
     begin, end = max(0, video.keyframes[chosen][0] - reach), min(recording.frames, video.keyframes[chosen][-1] + reach + 1)

@@ -259,7 +259,7 @@ def index_video(
                     yield number, frame
 
         def described(batch: list[tuple[int, np.ndarray]]) -> tuple[list[int], np.ndarray]:
-            parts = [cut_region(frame, indexed_part(frame, recording.size, recording.fit)) for _, frame in batch]
+            parts = [_described_part(frame, recording) for _, frame in batch]
             numbers = [number for number, _ in batch]
             if rest is None:
                 return numbers, describe(parts, recording.size)
@@ -281,6 +281,30 @@ def index_video(
         rest.when_described = partial(entry.save, value)
     count, numbers, descriptors, damaged, seconds = value
     return Features(replace(recording, frames=count), numbers, descriptors, damaged, seconds, scale=describe.scale)
+
+
+def with_keyframes(video: Features, numbers: Sequence[int], describe: Describer) -> Features:
+    """A video with further keyframes, whose numbers ascend. Damaged ones are left out.
+
+    Raises:
+        ClipError: it cannot be read again.
+    """
+    recording = video.recording
+
+    def compute() -> tuple[np.ndarray, np.ndarray]:
+        whole = {number: frame for number, frame, is_damaged in recording.pictures(numbers) if not is_damaged}
+        return np.array([*whole], int), describe([_described_part(one, recording) for one in whole.values()], recording.size)
+
+    added, descriptors = Entry(recording.key, describe.key, "further keyframes", numbers).get(compute)
+    if not len(added):
+        return video
+    places = np.searchsorted(video.keyframes, added)
+    descriptors = np.insert(video.descriptors, places, descriptors, axis=0)
+    return replace(video, keyframes=np.insert(video.keyframes, places, added), descriptors=descriptors)
+
+
+def _described_part(frame: np.ndarray, recording: Recording) -> np.ndarray:
+    return cut_region(frame, indexed_part(frame, recording.size, recording.fit))
 
 
 def index_videos[Key](
