@@ -28,6 +28,7 @@ from ..._base.logs import progress
 from ..._base.run_scratch import temporary_folder
 from ..._config.audit import Audit
 from ..._inputs.datasets.reading import wanted_of
+from ..._inputs.datasets.recent_frames import holding_frames
 from ..._inputs.datasets.recording import Recording
 from ..._inputs.listing.whole_file import FILE_SET, file_items, item_of_file, read_file
 from ..._inputs.video.tiff_pages import is_stack
@@ -41,6 +42,7 @@ MIN_WINDOW_FRAMES = 16
 """Frames of a window of a file that is searched whole. A corpus of images has one frame a clip."""
 
 
+@holding_frames()
 def find_in_corpus(
     path: Path, name: str, run: Run, weights: tuple[str, Sequence[str]], threads: int
 ) -> tuple[pd.DataFrame, pd.DataFrame, list[dict[str, Any]]]:
