@@ -11,7 +11,7 @@ import numpy as np
 from matplotlib.font_manager import FontProperties
 from matplotlib.textpath import text_to_path
 
-from .figures import DPI, PICTURE, POINTS, STYLE, at_most, plain_text
+from .figures import PICTURE, POINTS, PRINT_DPI, STYLE, at_most, plain_text
 from .fonts import drawable, installed_families
 
 WIDTH = 3.25
@@ -180,7 +180,7 @@ def _show(figure: plt.Figure, picture: np.ndarray, corner: tuple[float, float], 
     box = np.array([corner[0], corner[1] - size[1], *size]) / np.tile(figure.get_size_inches(), 2)
     axis = figure.add_axes(tuple(box), xticks=[], yticks=[])
     axis.set_axis_off()
-    axis.imshow(at_most(picture, round(2 * DPI * size[0])), interpolation="none", aspect="auto", gid=PICTURE)
+    axis.imshow(at_most(picture, round(PRINT_DPI * size[0])), interpolation="none", aspect="auto", gid=PICTURE)
     return axis
 
 

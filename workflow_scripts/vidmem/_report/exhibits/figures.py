@@ -29,6 +29,8 @@ PALETTE = [to_rgb(f"#{colour}") for colour in (
 """Ten colours that colour-blind readers tell apart: the palette `colorblind` of seaborn, which takes half a second to load."""
 MEMBER, HELDOUT, UNRELATED, IMAGE = PALETTE[0], PALETTE[1], PALETTE[7], PALETTE[2]
 DPI = 200
+PRINT_DPI = 300
+"""Pixels an inch of the photographs in a PDF or an SVG. Publishers ask for so many, and more only take time to compress."""
 POINTS = 8
 """Size of the type: that of a paper's footnotes."""
 PICTURE = "picture"
