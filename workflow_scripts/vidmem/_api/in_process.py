@@ -82,7 +82,7 @@ def open_in_process(audit: Audit, on_gpu: bool) -> OpenRun:
     """The run of an audit for the stages of this process. Call choose_descriptor first."""
     weights = local_weights(network_of(audit.config, audit.descriptor_weights), Path(audit.root))
     device = torch_device(Device("cuda" if on_gpu else "cpu"))
-    return OpenRun(audit, weights, threads=os.cpu_count() or 1, given_device=device)
+    return OpenRun(audit, weights, threads=os.process_cpu_count() or 1, given_device=device)
 
 
 def listed_samples(audit: Audit) -> list[Made]:

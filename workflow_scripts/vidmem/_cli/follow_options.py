@@ -44,4 +44,4 @@ def threads_of(given: Namespace) -> int:
     stated = CORES.fullmatch(" ".join(given.rest))
     if not stated:
         return 1
-    return (os.cpu_count() or 1) if stated[1] == "all" else int(stated[1])
+    return (os.process_cpu_count() or 1) if stated[1] == "all" else int(stated[1])

@@ -190,7 +190,7 @@ def _cost_in(
     seconds = (inversion_calls(inversion, Span.of(1)) + recomputed + Span.of(check_calls(inversion))) * evaluation_s
     tests = plan.steps // plan.weights.check_every + plan.prior_check
     samples = Span(plan.acceptance.samples, plan.acceptance.samples * tests * len(plan.acceptance.scales))
-    seconds += samples * (inversion["frames"] * FRAME_S / (os.cpu_count() or 1))
+    seconds += samples * (inversion["frames"] * FRAME_S / (os.process_cpu_count() or 1))
     offloaded = 0 if offload == "none" else least_memory(counts, dtype)
     if offload == "model":  # every sample moves all networks there and back, and every other noise changes the expert
         changes = steps * (rows / 2 if counts.get("transformer_2") else 0)

@@ -36,7 +36,7 @@ class Machine:
     def speed(self, dtype: str) -> float:
         """Assumed floating-point operations per second."""
         if self.device != "cuda":
-            return CORE_SPEED * (os.cpu_count() or 1)
+            return CORE_SPEED * (os.process_cpu_count() or 1)
         return GPU_SPEED["float32" if dtype == "bfloat16" and not self.has_bfloat16 else dtype]
 
     def holds(self, needed: float) -> bool:

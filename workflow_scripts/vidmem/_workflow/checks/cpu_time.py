@@ -28,7 +28,7 @@ def check_cpu_time(run: Run) -> None:
 
     with refusing(UNMET_NEED):
         job_s = generation_seconds(config, paths.RESULTS)
-    cores = min(invocation.cores or 1, os.cpu_count() or 1)
+    cores = min(invocation.cores or 1, os.process_cpu_count() or 1)
     days = sum(job_s[key] * jobs for key, jobs in due.items()) / cores / DAY_S
     if days > 1:
         names = ", ".join(sorted({name for _, name in due}))
