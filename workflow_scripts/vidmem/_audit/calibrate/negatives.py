@@ -21,10 +21,10 @@ import pandas as pd
 from ..._base.clip_table import REFERENCE_SPLITS, choose_negatives, usable
 from ..._base.seeding import random_stream, seed_of
 from ..._inputs.datasets.recording import Recording
-from ..._inputs.video.keyframes import EVERY_S, FEWEST, frames_between, spacing
+from ..._inputs.video.keyframes import EVERY_S, FEWEST, spacing
 from ..._metrics.registry import GSSCD
 from ..extract.clip_features import ClipFeatures
-from ..extract.indexing import Describer, Features, with_keyframes
+from ..extract.indexing import Describer, Features, filled_up
 from .calibration import negative_rows
 from .scenes import choose_background, with_duplicates
 
@@ -114,15 +114,15 @@ def excerpt_of(video: Features, first: int, count: int, describe: Describer) -> 
     """The stored keyframes of `count` frames from `first` on, with the frames that they stand for.
 
     A short sample has four keyframes, and a negative with fewer would score too low. So the nearest ones fill up the excerpt.
-    A video that has too few gets further ones. Neither depends on the exact length of a sample.
+    A video that has too few first gets as many as it would have as a sample.
+    Neither depends on the exact length of the samples.
 
     Raises:
         ClipError: such a video cannot be read again.
     """
     recording, wanted, every = video.recording, min(count, FEWEST), spacing(video.recording.fps)
     if len(video.keyframes) < wanted:
-        every = spacing(recording.fps, recording.frames)
-        video = with_keyframes(video, frames_between(video.keyframes, recording.frames, every // 2), describe)
+        video = filled_up(video, describe)
     chosen = excerpt_keyframes(video.keyframes, first, count)
     reach = every // 2 * (count > 1)
     begin, end = max(0, video.keyframes[chosen][0] - reach), min(recording.frames, video.keyframes[chosen][-1] + reach + 1)

@@ -283,8 +283,8 @@ def index_video(
     return Features(replace(recording, frames=count), numbers, descriptors, damaged, seconds, scale=describe.scale)
 
 
-def with_keyframes(video: Features, numbers: Sequence[int], describe: Describer) -> Features:
-    """A video with further keyframes, whose numbers ascend. Damaged ones are left out.
+def filled_up(video: Features, describe: Describer) -> Features:
+    """A training video with as many keyframes as it has as a sample. Each stored one stands in for the nearest of those.
 
     Raises:
         ClipError: it cannot be read again.
@@ -292,10 +292,15 @@ def with_keyframes(video: Features, numbers: Sequence[int], describe: Describer)
     recording = video.recording
 
     def compute() -> tuple[np.ndarray, np.ndarray]:
-        whole = {number: frame for number, frame, is_damaged in recording.pictures(numbers) if not is_damaged}
-        return np.array([*whole], int), describe([_described_part(one, recording) for one in whole.values()], recording.size)
+        whole = ((number, frame) for number, frame, is_damaged in recording.pictures(range(recording.frames)) if not is_damaged)
+        lacking = dict(keyframes(whole, spacing(recording.fps, recording.frames)))
+        for stored in video.keyframes[: len(lacking)]:
+            numbers = np.array([*lacking])
+            del lacking[numbers[np.abs(numbers - stored).argmin()]]
+        parts = [_described_part(frame, recording) for frame in lacking.values()]
+        return np.array([*lacking], int), describe(parts, recording.size)
 
-    added, descriptors = Entry(recording.key, describe.key, "further keyframes", numbers).get(compute)
+    added, descriptors = Entry(recording.key, describe.key, "filled up", video.keyframes).get(compute)
     if not len(added):
         return video
     places = np.searchsorted(video.keyframes, added)

@@ -57,25 +57,6 @@ def keyframes(pictures: Iterable[tuple[int, np.ndarray]], every: int) -> Iterato
         yield stretch[len(stretch) // 2]
 
 
-def frames_between(known: np.ndarray, frames: int, margin: int) -> list[int]:
-    """The frames that a video lacks for FEWEST keyframes, ascending. Each in turn is the farthest from those that it has.
-
-    Args:
-        known: its keyframes, int [n], at least one.
-        frames: its length.
-        margin: frames at either end that are not taken.
-
-    >>> frames_between(np.array([4, 12]), 18, 2), frames_between(np.array([1]), 2, 0)
-    ([8, 15], [0])
-    """
-    free = np.setdiff1d(np.arange(margin, frames - margin), known)
-    added: list[int] = []
-    for _ in range(min(FEWEST - len(known), len(free))):
-        distances = np.abs(np.subtract.outer(free, [*known, *added])).min(axis=1)
-        added.append(int(free[distances.argmax()]))
-    return sorted(added)
-
-
 def _counts(stretch: list, every: int, shot_has_one: bool) -> bool:
     """The last few frames of a shot are close enough to its previous keyframe."""
     return len(stretch) > (every // 4 if shot_has_one else 0)
