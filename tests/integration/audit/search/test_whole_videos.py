@@ -1,7 +1,6 @@
 """The search of whole videos: every shot is indexed, copies are found and placed, and lost seconds are named."""
 
 import json
-from dataclasses import replace
 
 import cv2
 import numpy as np
@@ -161,23 +160,10 @@ def test_a_negative_has_the_stored_keyframes_of_a_sample_of_its_length(describe,
     assert np.array_equal(excerpt.descriptors, video.descriptors[stored])
 
 
-@pytest.mark.parametrize("count", [2, 3, 7, 14, 16, 18, 21])
-def test_a_short_video_has_as_many_keyframes_as_a_negative_as_it_has_as_a_sample(describe, tmp_path, count):
-    whole = Recording.of_item(item_of(write(tmp_path / "a.mp4", seconds("one", 0, 3))), WANTED)
-    recording = replace(whole, frames=count)
-    negative = excerpt_of(index_video(recording, describe, False), 0, count, describe)
-    assert len(set(negative.keyframes)) == len(index_video(recording, describe, True).keyframes)
-    assert negative.recording.frames == count
-    every_frame = index_video(recording, describe, True, every_frame=True)
-    assert np.array_equal(negative.descriptors, every_frame.descriptors[negative.keyframes])
-
-
-def test_a_short_negative_embeds_only_the_keyframes_that_it_lacks(describe, tmp_path, monkeypatch):
-    stored = index_video(Recording.of_item(item_of(write(tmp_path / "a.mp4", seconds("one", 0, 2))), WANTED), describe, False)
-    counts, embed = [], describe.of_inputs
-    monkeypatch.setattr(describe, "of_inputs", lambda inputs: counts.append(len(inputs)) or embed(inputs))
-    negative = excerpt_of(stored, 0, 16, describe)
-    assert (len(stored.keyframes), counts, len(negative.keyframes)) == (2, [2], 4)
+def test_a_short_video_has_as_many_keyframes_as_a_negative_as_it_has_as_a_sample(describe, tmp_path):
+    recording = Recording.of_item(item_of(write(tmp_path / "a.mp4", seconds("one", 0, 2))), WANTED)
+    negative = excerpt_of(index_video(recording, describe, False), 0, 16, describe)
+    assert np.array_equal(negative.descriptors, index_video(recording, describe, True).descriptors)
 
 
 @pytest.mark.parametrize("piece", [5, 16, 37])

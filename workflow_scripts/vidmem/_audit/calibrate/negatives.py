@@ -24,7 +24,7 @@ from ..._inputs.datasets.recording import Recording
 from ..._inputs.video.keyframes import EVERY_S, FEWEST, spacing
 from ..._metrics.registry import GSSCD
 from ..extract.clip_features import ClipFeatures
-from ..extract.indexing import Describer, Features, filled_up
+from ..extract.indexing import Describer, Features, index_video
 from .calibration import negative_rows
 from .scenes import choose_background, with_duplicates
 
@@ -114,15 +114,14 @@ def excerpt_of(video: Features, first: int, count: int, describe: Describer) -> 
     """The stored keyframes of `count` frames from `first` on, with the frames that they stand for.
 
     A short sample has four keyframes, and a negative with fewer would score too low. So the nearest ones fill up the excerpt.
-    A video that has too few first gets as many as it would have as a sample.
-    Neither depends on the exact length of the samples.
+    A video that has too few is indexed once more, as a whole. Neither depends on the exact length of a sample.
 
     Raises:
         ClipError: such a video cannot be read again.
     """
     recording, wanted, every = video.recording, min(count, FEWEST), spacing(video.recording.fps)
     if len(video.keyframes) < wanted:
-        video = filled_up(video, describe)
+        video, every = index_video(recording, describe, sample=True), spacing(recording.fps, recording.frames)
     chosen = excerpt_keyframes(video.keyframes, first, count)
     reach = every // 2 * (count > 1)
     begin, end = max(0, video.keyframes[chosen][0] - reach), min(recording.frames, video.keyframes[chosen][-1] + reach + 1)

@@ -259,7 +259,7 @@ def index_video(
                     yield number, frame
 
         def described(batch: list[tuple[int, np.ndarray]]) -> tuple[list[int], np.ndarray]:
-            parts = [_described_part(frame, recording) for _, frame in batch]
+            parts = [cut_region(frame, indexed_part(frame, recording.size, recording.fit)) for _, frame in batch]
             numbers = [number for number, _ in batch]
             if rest is None:
                 return numbers, describe(parts, recording.size)
@@ -281,35 +281,6 @@ def index_video(
         rest.when_described = partial(entry.save, value)
     count, numbers, descriptors, damaged, seconds = value
     return Features(replace(recording, frames=count), numbers, descriptors, damaged, seconds, scale=describe.scale)
-
-
-def filled_up(video: Features, describe: Describer) -> Features:
-    """A training video with as many keyframes as it has as a sample. Each stored one stands in for the nearest of those.
-
-    Raises:
-        ClipError: it cannot be read again.
-    """
-    recording = video.recording
-
-    def compute() -> tuple[np.ndarray, np.ndarray]:
-        whole = ((number, frame) for number, frame, is_damaged in recording.pictures(range(recording.frames)) if not is_damaged)
-        lacking = dict(keyframes(whole, spacing(recording.fps, recording.frames)))
-        for stored in video.keyframes[: len(lacking)]:
-            numbers = np.array([*lacking])
-            del lacking[numbers[np.abs(numbers - stored).argmin()]]
-        parts = [_described_part(frame, recording) for frame in lacking.values()]
-        return np.array([*lacking], int), describe(parts, recording.size)
-
-    added, descriptors = Entry(recording.key, describe.key, "filled up", video.keyframes).get(compute)
-    if not len(added):
-        return video
-    places = np.searchsorted(video.keyframes, added)
-    descriptors = np.insert(video.descriptors, places, descriptors, axis=0)
-    return replace(video, keyframes=np.insert(video.keyframes, places, added), descriptors=descriptors)
-
-
-def _described_part(frame: np.ndarray, recording: Recording) -> np.ndarray:
-    return cut_region(frame, indexed_part(frame, recording.size, recording.fit))
 
 
 def index_videos[Key](
