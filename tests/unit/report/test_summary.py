@@ -80,8 +80,8 @@ def test_the_answer_comes_first_then_five_copies_then_all_that_was_left_out():
         "Note: 4 of 96 prompts produced no sample.",
         "Note: 11 of 18 matching samples match several training items at once, perhaps",
         "  through a common logo or layout: review them.",
-        "Note: 5 of 96 prompts have no motion score, which requires that something other",
-        "  than the camera moves.",
+        "Note: 5 of 96 prompts have no motion score, which requires several frames in",
+        "  which more than the camera moves.",
     ]
 
 

@@ -421,7 +421,7 @@ def _subject_settings(given: Namespace) -> list[str]:
     if given.command == "gate" and Path(given.subject).is_dir():
         given.subject = str(verdict_path(given.subject))
     if not (Path(given.subject).is_file() or (given.command == "collection" and Path(given.subject).is_dir())):
-        raise VidmemError(f"a file after vidmem {given.command}", given.subject, os.getcwd())
+        raise VidmemError(f"an existing file after vidmem {given.command}", given.subject, os.getcwd())
     further = [f"{key}={option_text(value)}" for key in ("unseen", "clip_levels") if (value := getattr(given, key, None))]
     return [f"{ASKED[given.command]}={given.subject}", *further]
 

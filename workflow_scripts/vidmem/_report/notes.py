@@ -539,7 +539,7 @@ def _matches(model: ModelVerdict, kind: Kind) -> Iterator[Note]:
     """Samples without a score, flagged ones that are no evidence, and dismissed ones."""
     by_kind, total = model[kind], model["n_prompts"]
     if unscored := total - model["n_failed"] - by_kind["n_scored"]:
-        why = ", which requires that something other than the camera moves" if kind == "motion" else ""
+        why = ", which requires several frames in which more than the camera moves" if kind == "motion" else ""
         verb = "has" if unscored == 1 else "have"
         text = f"{unscored} of {total} {things(model)} {verb} no {kind.removesuffix('s')} score{why}."
         yield Note(f"no_{kind}_score", EXPLAINS, {"n": unscored, "of": total}, text)

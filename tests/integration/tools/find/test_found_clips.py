@@ -63,8 +63,9 @@ def test_the_answer_says_what_matches_and_where():
     for line, parts in zip(answer_lines("x\n.mp4", WINDOWS, rows), facts, strict=True):
         assert_says(line, *parts)
         assert ("mirrored" in line) == ("mirrored" in parts)
-    still = found(match("0-0001", "", np.nan, "motion", (-1, -1), natural="short"))
-    assert_says(answer_lines("x", WINDOWS, still)[-1], "Training", "films", "motion: not compared", "no object motion")
+    for natural, why in (("static", "no object motion"), ("short", "too short")):
+        unscored = found(match("0-0001", "", np.nan, "motion", (-1, -1), natural=natural))
+        assert_says(answer_lines("x", WINDOWS, unscored)[-1], "Training", "films", "motion: not compared", why)
 
 
 def test_the_headline_says_that_an_unverified_match_may_only_look_alike():

@@ -186,8 +186,10 @@ def set_lines(words: str, kind: str, rows: pd.DataFrame) -> list[str]:
     """What was found in one set by one kind: a sentence, and a line for each of the best clips that count."""
     scored, hits = rows[rows["score"].notna()], rows[rows["verdict"].astype(bool)]
     if not len(scored):
-        still = kind == "motion" and not (rows["reason"] == NO_REFERENCE_WINDOW).any()
-        why = "the file shows no object motion" if still else "nothing to compare"
+        reasons = set(rows["reason"])
+        why = "the file is too short for a motion score" if reasons == {"short"} else "the file shows no object motion"
+        if kind != "motion" or NO_REFERENCE_WINDOW in reasons:
+            why = "nothing to compare"
         return [f"{words}, {kind}: not compared, {why}."]
     best = scored.sort_values(["score", "clip_id"], ascending=[False, True]).iloc[0]
     if not len(hits) and best.get("grade") == TEMPLATE:
