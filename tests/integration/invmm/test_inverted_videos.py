@@ -19,6 +19,7 @@ from vidmem._invmm.method.conditioning import Conditioning
 from vidmem._invmm.method.engine import Inverter, Target, replay
 from vidmem._invmm.method.plans import WeightRule, plan_of
 from vidmem._invmm.method.sampling import sample
+from vidmem._models.loading import frozen
 from vidmem._models.noising import path_of
 from vidmem.errors import VidmemError
 
@@ -179,7 +180,8 @@ def test_what_is_saved_is_enough_to_replay(model, stream, mode):
     arrays = {"mean": result.mean, "log_variance": result.log_variance, **result.prompt}
     found = {name: torch.from_numpy(value) for name, value in arrays.items()}
     seed = seed_of("inversion", 0, target.image_id, "replay", result.steps // plan.weights.check_every)
-    again = replay(model, found, plan, 2, torch.Generator().manual_seed(seed), target.caption, result.scale)
+    with frozen(model.pipeline):  # as in an inversion: torch rounds differently if the weights require gradients
+        again = replay(model, found, plan, 2, torch.Generator().manual_seed(seed), target.caption, result.scale)
     assert np.array_equal(again, result.replays)
 
 
