@@ -260,6 +260,7 @@ def _circumstances(evidence: Evidence, results: ModelResults) -> Circumstances:
         missing="; ".join(missing),
         unread="; ".join(lost_seconds(results.coverage, rule.missing, evidence.kind)),
         unsearched=unsearched(results.coverage),
+        is_from_loader=results.coverage is not None and "loader" in results.coverage,
         unsplit=unsplit_files(results.coverage),
         doubt=results.doubt,
         margin=rule.margin if rule.enforce_margin else None,

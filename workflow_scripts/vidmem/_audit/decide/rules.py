@@ -29,6 +29,7 @@ MIN_STATED_P = 1e-4
 OWN_PROMPTS = "that bound holds if each sample has its own prompt"
 GRID_REMEDY = "State the rows and columns as in --grid 3x4, or --grid none for single samples."
 SEARCH_REMEDY = "Search all of it: with coverage: whole, all training items, and a longest_video_s that no video exceeds."
+FILES_REMEDY = "Give the files of the training data in its place."
 THRESHOLD_REMEDY = "Add real items, state a threshold for this descriptor with --content-threshold, or use the default one."
 REVIEW_REMEDY = "Look at these pairs in the report, decide on them there, and run again with --labels."
 
@@ -42,6 +43,7 @@ class Circumstances:
         missing: too many training items could not be compared, or too many prompts produced no sample.
         unread: files or seconds that may hold a match were not read.
         unsearched: how much was compared, if the settings left seconds or training items out of the search.
+        is_from_loader: whether a loader left them out, so that only its files would settle the answer.
         unsplit: sheets of several samples were compared as one.
         doubt: why the samples may be broken.
         margin: the memorization rate that the user wants to have ruled out; None if they stated none.
@@ -57,6 +59,7 @@ class Circumstances:
     missing: str = ""
     unread: str = ""
     unsearched: str = ""
+    is_from_loader: bool = False
     unsplit: str = ""
     doubt: str = ""
     margin: float | None = None
@@ -365,9 +368,10 @@ def no_bound(evidence: Evidence, _: Circumstances) -> Grounds | None:
 
 
 def unsearched_seconds(_: Evidence, circumstances: Circumstances) -> Grounds | None:
-    """The settings left seconds of the training data or of the samples out. Even an exact copy there would not be found."""
+    """The settings or a loader left some of the training data or of the samples out. An exact copy there would be missed."""
     if circumstances.unsearched:
-        return Grounds(f"nothing was found beyond chance, but {circumstances.unsearched}", remedy=SEARCH_REMEDY)
+        remedy = FILES_REMEDY if circumstances.is_from_loader else SEARCH_REMEDY
+        return Grounds(f"nothing was found beyond chance, but {circumstances.unsearched}", remedy=remedy)
     return None
 
 
