@@ -20,7 +20,7 @@ from vidmem._report.match_rows import COLUMNS, table_of
 from vidmem._report.notes import notes_on
 from vidmem._report.outcome import n_copies, outcome_of
 from vidmem._report.summary import summary_lines, summary_of_audit
-from vidmem._tools.gate.limits import why_incomplete
+from vidmem._tools.gate.limits import why_no_reference
 from vidmem._tools.gate.record import gate_record, gate_table
 from vidmem._upgrade.verdicts import upgraded_verdict
 
@@ -128,7 +128,7 @@ def with_mark(value, key=""):
 def what_follows_from(verdict):
     """The answers, the kinds of the notes, the pairs and headings of the summary, and the gate against the verdict itself."""
     models = list(verdict["models"].values())
-    before = None if any(why_incomplete(verdict, model) for model in models) else verdict  # the gate refuses such a one
+    before = None if any(why_no_reference(verdict, model) for model in models) else verdict  # the gate refuses such a one
     gate = gate_table(gate_record(verdict, before, {"limits": {"memorized_rate": 0.01}, "common": 0.9, "margin": 0.0}, 0.95))
     return (
         outcome_of(verdict["models"]),

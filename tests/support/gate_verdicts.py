@@ -57,3 +57,29 @@ def text_of(table, models=None):
 
 
 FEW, MANY = [f"p{number:02d}" for number in range(3)], [f"p{number:02d}" for number in range(15)]
+
+
+def covering(training=None, generated=None, **keys):
+    """The key `coverage` of an audit that has compared 60 s of each side, unless these keys say otherwise."""
+    sides = {"training": seconds(60) | (training or {}), "generated": seconds(60) | (generated or {})}
+    return {"coverage": {"mode": "whole", **sides, **keys}}
+
+
+UNTESTED = {"n": 0, "of": 40, "training": [], "untested": {"n": 2, "reason": "the file has changed"}}
+FAILED_EXAMINATIONS = {
+    "samples": ({}, {"n_failed": 20}, "20 of 40 prompts"),
+    "training items": ({}, {"training": {"n_clips": 78, "n_compared": 5}}, "73 of 78 training items"),
+    "no score": ({"rule": "no_score"}, {}, "no sample could be compared"),
+    "unread file": ({}, covering({"n_unread": 1, "unread": [{"file": "old.7z", "reason": "an archive"}]}), "old.7z"),
+    "damage": ({}, covering({"compared_s": 30, "lost_s": 30}), "30 of 60 s"),
+    "sheets": ({}, covering(generated={"unsplit_sheets": {"n": 1, "file": "grid.png"}}), "grid.png"),
+    "untested pairs": ({"verified": UNTESTED}, {}, "2 samples could not be read again"),
+    "self-test": ({"recall": {"found": 1, "n": 4}}, {}, "1 of 4 edited copies"),
+}
+"""Each way in which an examination fails -> the keys of the verdict on content, those of the model, and words of the reason."""
+PARTIAL_SEARCHES = {
+    "training seconds": ({}, covering({"compared_s": 20}), "20 of 60 s of the training videos"),
+    "seconds of samples": ({}, covering(generated={"compared_s": 20}), "20 of 60 s of the samples"),
+    "fraction": ({}, covering(part={"n_searched": 78, "n_listed": 780, "sources": []}), "78 of 780 items"),
+}
+"""The same for each way in which the settings leave something out."""

@@ -1,4 +1,4 @@
-"""An exact copy of seconds that the settings leave out never gives the answer 'no evidence'."""
+"""An exact copy of seconds that the settings leave out never gives the answer 'no evidence', or the exit status 0."""
 
 import json
 
@@ -37,8 +37,8 @@ def test_the_answer_is_inconclusive_and_says_what_was_compared(tmp_path, weights
         "models": {"made": {"kind": "files", "corpus": "mine", "path": "made"}},
     }
     (tmp_path / "audit.yaml").write_text(yaml.safe_dump(config | keys))
-    ended = command(tmp_path, "content", "audit.yaml", "--cores", "1", "--fail-on-inconclusive")
-    assert ended.returncode == 3, ended.stderr[-3000:]
+    ended = command(tmp_path, "content", "audit.yaml", "--cores", "1", "--fail-on-copies")
+    assert (ended.returncode, "made was not fully examined" in ended.stderr) == (3, True), ended.stderr[-3000:]
     content = json.loads((tmp_path / "results/mine/content.json").read_text())["models"]["made"]["content"]
     assert (content["answer"], content["rule"]) == ("inconclusive", "unsearched_seconds")
     assert f"of 5.0 {words}" in " ".join(ended.stdout.split())

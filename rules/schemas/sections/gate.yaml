@@ -15,14 +15,14 @@ properties:
     expert: true
     description: >-
       Maximum training items with verified copies that the older model did not copy. Without it none is allowed, unless
-      real items verify as often and as closely.
+      real items verify as closely, and together with the older model's samples about as often.
     type: integer
     minimum: 0
   new_sources:
     expert: true
     description: >-
       Maximum training sources that memorized samples expose, and that the older model did not. By default as many as
-      gate.new_copies, or 0.
+      gate.new_copies, or 0. If you state 0, a model also fails if only a part of the data was searched.
     type: integer
     minimum: 0
   too_few:

@@ -8,6 +8,7 @@ import yaml
 
 from checkpoints import save_checkpoint
 from command_calls import snakemake_call
+from gate_verdicts import FAILED_EXAMINATIONS, PARTIAL_SEARCHES, verdict
 from hostile_names import FOLDERS
 from refusals import refused
 from trainer_folders import fill, view
@@ -108,37 +109,68 @@ def test_an_audit_of_folders_stores_its_thresholds(tmp_path, monkeypatch):
     assert (stored["content"]["threshold"], stored["motion"]["threshold"]) == (0.7, "calibrated")
 
 
+def audit_with(content, **keys):
+    """A made-up verdict on two models. Only the second has these keys."""
+    made = verdict([])
+    made["models"]["m"]["content"] |= {"verified": {"n": 0}, "answer": "no evidence", "rule": "nothing_found"}
+    made["models"]["other"] = made["models"]["m"] | keys | {"content": made["models"]["m"]["content"] | content}
+    return json.dumps(made).encode()
+
+
 @pytest.mark.parametrize(("words", "status"), [(["-d", "sub"], 3), (["--directory=sub"], 3), ([], 2), (["-np"], 0)])
 def test_the_status_is_that_of_the_run_s_own_verdict(tmp_path, monkeypatch, words, status):
-    verdict = json.dumps({"models": {"m": {"content": {"verified": {"n": 1}}}}})
-    monkeypatch.chdir(fill(tmp_path, {"a.yaml": b"run: x", "sub/results/x/verdict.json": verdict.encode()}))
+    monkeypatch.chdir(fill(tmp_path, {"a.yaml": b"run: x", "sub/results/x/verdict.json": audit_with({"verified": {"n": 1}})}))
     monkeypatch.setattr("vidmem._cli.command.run_snakemake", lambda *_, **__: 0)
     assert ended(monkeypatch, "a.yaml", "--fail-on-copies", *words) == status
 
 
-@pytest.mark.parametrize("option", ["--fail-on-copies", "--fail-on-memorized"])
-@pytest.mark.parametrize(("rule", "status"), [("too_much_missing", 3), ("no_score", 3), ("above_real_items", 0)])
-def test_a_model_of_which_too_much_is_missing_fails(tmp_path, monkeypatch, option, rule, status):
-    rules = {"whole": "nothing_found", "other": rule}
-    models = {name: {"content": {"verified": {"n": 0}, "answer": "inconclusive", "rule": rules[name]}} for name in rules}
-    monkeypatch.chdir(fill(tmp_path, {"a.yaml": b"run: x", "results/x/verdict.json": json.dumps({"models": models}).encode()}))
-    monkeypatch.setattr("vidmem._cli.command.run_snakemake", lambda *_, **__: 0)
-    assert ended(monkeypatch, "a.yaml", option) == status
+@pytest.fixture
+def status_of(tmp_path, monkeypatch):
+    """Gives the exit status of an audit that has ended in a verdict."""
+
+    def status(stored, option):
+        monkeypatch.chdir(fill(tmp_path, {"a.yaml": b"run: x", "results/x/verdict.json": stored}))
+        monkeypatch.setattr("vidmem._cli.command.run_snakemake", lambda *_, **__: 0)
+        return ended(monkeypatch, "a.yaml", option)
+
+    return status
+
+
+@pytest.mark.parametrize(
+    ("option", "answer"),
+    [("--fail-on-copies", "inconclusive"), ("--fail-on-memorized", "inconclusive"), ("--fail-on-inconclusive", "replays")],
+)
+@pytest.mark.parametrize("gap", [*FAILED_EXAMINATIONS, *PARTIAL_SEARCHES])
+def test_what_was_not_examined_fails_whichever_rule_gave_the_answer(status_of, capsys, option, answer, gap):
+    content, keys, words = (FAILED_EXAMINATIONS | PARTIAL_SEARCHES)[gap]
+    assert status_of(audit_with({"answer": answer, "rule": "above_real_items"} | content, **keys), option) == 3
+    said = capsys.readouterr().err
+    assert ("other was not fully examined" in said, words in said) == (True, True)
+
+
+@pytest.mark.parametrize("rule", ["above_real_items", "held_out_copies", "broken_samples", "no_threshold", "rests_on_guess"])
+@pytest.mark.parametrize("n_copies", [0, 1])
+def test_other_inconclusive_answers_fail_only_the_option_that_asks(status_of, rule, n_copies):
+    stored = audit_with({"answer": "inconclusive", "rule": rule, "verified": {"n": n_copies}})
+    statuses = [status_of(stored, f"--fail-on-{what}") for what in ("copies", "memorized", "inconclusive")]
+    assert statuses == [3 * n_copies, 0, 3]
 
 
 @pytest.mark.parametrize("option", ["--fail-on-copies", "--fail-on-leaks"])
 @pytest.mark.parametrize(
-    ("side", "status", "count", "expected"),
+    ("items", "pairs", "expected"),
     [
-        ("training", "undecodable", 2, 0),
-        ("training", "undecodable", 3, 3),
-        ("against", "missing", 2, 3),
-        ("against", "recovered", 2, 0),
+        ([{"set": "training", "status": "undecodable", "unread": False}] * 2, [], 0),
+        ([{"set": "training", "status": "undecodable", "unread": False}] * 3, [], 3),
+        ([{"set": "against", "status": "missing", "unread": False}] * 2, [], 3),
+        ([{"set": "against", "status": "recovered", "unread": False}] * 2, [], 0),
+        ([{"set": "training", "status": "ok", "unread": True}], [], 3),
+        ([], [{"file": "a.mp4"}], 3),
     ],
 )
-def test_a_search_for_duplicates_that_read_little_fails(tmp_path, monkeypatch, option, side, status, count, expected):
+def test_a_search_for_duplicates_fails_on_unexamined_footage(tmp_path, monkeypatch, option, items, pairs, expected):
     answer = {"n_items": 4, "n_against": 2, "n_duplicates": 0, "n_leaks": 0, "leaks": []}
-    answer["not_compared"] = [{"set": side, "status": status}] * count
+    answer |= {"not_compared": items, "pairs_not_compared": pairs}
     monkeypatch.chdir(fill(tmp_path, {"a.yaml": b"run: x", "results/x/duplicates.json": json.dumps(answer).encode()}))
     monkeypatch.setattr("vidmem._cli.command.run_snakemake", lambda *_, **__: 0)
     assert ended(monkeypatch, "duplicates", "a.yaml", option) == expected

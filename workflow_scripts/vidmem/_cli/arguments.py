@@ -81,8 +81,8 @@ OUTPUT = re.compile(rf"{paths.RESULTS}/[^/]+/(verdict|thresholds|.+/.+)\.json")
 """Files of the workflow that end as a configuration does."""
 COPIES_FOUND = 3
 """Exit status of --fail-on-copies and its like. A failed job gives 1, and a wrong command 2."""
-UNREAD = ", or if too much could not be read"
-"""End of the help of these options. Finding nothing in what was not read is no pass."""
+UNEXAMINED = ", or if some of the data was not examined"
+"""End of the help of these options. Finding nothing in what was not examined is no pass."""
 
 
 SETTINGS = "="
@@ -183,7 +183,7 @@ def _add_named_options(own: Parser, name: str) -> None:
         )
     if name in BEFORE_TRAINING:
         leak = "two sets share footage" + ", or the sides share a scene or a source" * (name == "split")
-        own.add_argument("--fail-on-leaks", action="store_true", help=f"exit with {COPIES_FOUND} if {leak}{UNREAD}")
+        own.add_argument("--fail-on-leaks", action="store_true", help=f"exit with {COPIES_FOUND} if {leak}{UNEXAMINED}")
         add_duplicate_options(own, name == "split")
     elif name != "init":
         for kind in ("content", "motion"):
@@ -202,21 +202,21 @@ def _add_outcome_options(own: Parser, name: str) -> None:
     if name in ("audit", "content", "compare", *BEFORE_TRAINING):
         result = {"audit": "verdict, with a list of copies,", "content": "matches", "compare": "matches"}.get(name, "result")
         own.add_argument("--json", action="store_true", help=f"print the {result} as JSON, and all else to stderr")
-        unread = "" if name == "compare" else UNREAD
+        unexamined = "" if name == "compare" else UNEXAMINED
         own.add_argument(
-            "--fail-on-copies", action="store_true", help=f"exit with {COPIES_FOUND} if a copy is verified{unread}"
+            "--fail-on-copies", action="store_true", help=f"exit with {COPIES_FOUND} if a copy is verified{unexamined}"
         )
     if name in ("audit", "content"):
         own.add_argument(
             "--fail-on-memorized",
             action="store_true",
-            help=f"exit with {COPIES_FOUND} if the answer on content is memorized{UNREAD}",
+            help=f"exit with {COPIES_FOUND} if the answer on content is memorized{UNEXAMINED}",
         )
         own.add_argument(
             "--fail-on-inconclusive",
             action="store_true",
             help=f"exit with {COPIES_FOUND} if a model's answer is inconclusive, "
-            "or if only its motion or regions are memorized",
+            f"if only its motion or regions are memorized{UNEXAMINED}",
         )
 
 

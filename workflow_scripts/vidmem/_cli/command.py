@@ -159,7 +159,7 @@ def _run(given: Namespace) -> int:
         file = paths.SPLIT if given.command == "split" else paths.DUPLICATES
         answer = json.loads(file.below(_results_of(call), ending="json").read_text(encoding="utf-8"))
         has_copies = answer["leaks"] or any(answer.get("duplicates", answer)[key] for key in ("n_duplicates", "n_leaks"))
-        is_unread = _is_mostly_unread(answer.get("duplicates", answer))
+        is_unread = _has_unexamined_footage(answer.get("duplicates", answer))
         may_leak = bool(answer["leaks"]) or is_unread
         return _end(given, answer, has_copies or is_unread) or COPIES_FOUND * (given.fail_on_leaks and may_leak)
     root = _results_of(call)
@@ -179,14 +179,20 @@ def _audit_and_gate(given: Namespace) -> int:
         return stored.report(given, status)
 
 
-def _is_mostly_unread(duplicates: Mapping[str, Any]) -> bool:
-    """Whether duplicates.json has a set of which most items were not read. A folder to be cleaned may well hold some junk."""
+def _has_unexamined_footage(duplicates: Mapping[str, Any]) -> bool:
+    """Whether duplicates.json names unread footage, or a pair that was not compared.
+
+    A folder to be cleaned may well hold some junk. So broken files count only if they are most of a set.
+    """
     from .._audit.decide.answers import MOST
     from .._base.clip_table import USABLE
 
-    unread = [item["set"] for item in duplicates["not_compared"] if item["status"] not in USABLE]
-    n_first = unread.count("training")
-    return n_first > MOST * duplicates["n_items"] or len(unread) - n_first > MOST * duplicates["n_against"]
+    items = duplicates["not_compared"]
+    if duplicates["pairs_not_compared"] or any(item.get("unread") for item in items):
+        return True
+    broken = [item["set"] for item in items if item["status"] not in USABLE]
+    n_first = broken.count("training")
+    return n_first > MOST * duplicates["n_items"] or len(broken) - n_first > MOST * duplicates["n_against"]
 
 
 def _follow(given: Namespace) -> int:
@@ -196,7 +202,6 @@ def _follow(given: Namespace) -> int:
     with stop.listening(), Start(given) as start:
         gc.disable()  # the imported modules hold no garbage, and every update would search them for it
         from .._inputs.setup.folder_audit import run_of
-        from .._report.outcome import missing_parts
         from .._tools.follow.failing import stops_training
         from .._tools.follow.loop import Follower
 
@@ -213,10 +218,7 @@ def _follow(given: Namespace) -> int:
         if not has_compared or follower.verdict is None:
             return 1 if follower.verdict else 130
         # An early answer is often inconclusive, and one broken file is much of the first samples. So only the last one counts.
-        (model,) = follower.verdict["models"].values()
-        is_unclear = given.fail_on_inconclusive and _is_inconclusive([model])
-        is_unread = (given.fail_on_copies or given.fail_on_memorized) and bool(missing_parts(follower.verdict, model))
-        return _end_audit(given, follower.root, has_failed() or is_unclear or is_unread)
+        return _end_audit(given, follower.root, has_failed() or _fails_in_doubt(given, follower.verdict))
 
 
 def _end_audit(given: Namespace, root: Path, has_failed: bool) -> int:
@@ -230,21 +232,25 @@ def _end_audit(given: Namespace, root: Path, has_failed: bool) -> int:
 def _has_failed(given: Namespace, root: Path) -> bool:
     """Whether an audit has found what one of the options --fail-on-... asks about."""
     _, has_copies = _answer(root, given.command, as_json=False)
-    models = _stored(root, given.command)["models"].values()
+    verdict = _stored(root, given.command)
     return (
         (given.fail_on_copies and has_copies)
         # Single samples may be false positives, so this option asks for the answer on the whole model.
-        or (given.fail_on_memorized and any(model["content"]["answer"] == "replays" for model in models))
-        or ((given.fail_on_copies or given.fail_on_memorized) and any(map(_has_seen_too_little, models)))
-        or (given.fail_on_inconclusive and _is_inconclusive(models))
+        or (given.fail_on_memorized and any(model["content"]["answer"] == "replays" for model in verdict["models"].values()))
+        or _fails_in_doubt(given, verdict)
     )
 
 
-def _has_seen_too_little(model: ModelVerdict) -> bool:
-    """Whether too many samples or training items are missing, or even all. Finding no copy then says nothing."""
-    from .._audit.decide.rules import no_score, too_much_missing
+def _fails_in_doubt(given: Namespace, verdict: Verdict) -> bool:
+    """Whether an option fails an audit for what it leaves open. Each fails on what was not examined, and says what that is."""
+    from .._report.unexamined import why_unexamined
 
-    return model["content"]["rule"] in (no_score.__name__, too_much_missing.__name__)
+    if not (given.fail_on_copies or given.fail_on_memorized or given.fail_on_inconclusive):
+        return False
+    unexamined = {name: why for name, model in verdict["models"].items() if (why := why_unexamined(verdict, model))}
+    for name, why in unexamined.items():
+        print(f"The exit status is {COPIES_FOUND}, because {name} was not fully examined: {'; '.join(why)}.", file=sys.stderr)
+    return bool(unexamined) or (given.fail_on_inconclusive and _is_inconclusive(verdict["models"].values()))
 
 
 def _is_inconclusive(models: Iterable[ModelVerdict]) -> bool:
@@ -255,7 +261,7 @@ def _is_inconclusive(models: Iterable[ModelVerdict]) -> bool:
 
 
 def _stored(root: Path, command: str) -> Verdict:
-    """The verdict of a command. That of `content` has only `outcome` and `models`."""
+    """The verdict of a command. That of `content` has only the answer on content, and what was examined."""
     return load_verdict(paths.CONTENT.below(root, ending="json") if command == "content" else paths.VERDICT.below(root))
 
 

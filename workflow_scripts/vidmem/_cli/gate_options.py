@@ -29,7 +29,9 @@ def add_gate_options(parser: ArgumentParser) -> None:
         "allowed. All these are fractions. new_copies and new_sources count the training items and sources that may be new",
     )
     parser.add_argument(
-        "--fail-on-memorized", action="store_true", help="allow no newly exposed source, whatever the configuration says"
+        "--fail-on-memorized",
+        action="store_true",
+        help="allow no newly exposed source, whatever the configuration says; also fail if only a part was searched",
     )
     formats = parser.add_mutually_exclusive_group()
     formats.add_argument("--json", action="store_true", help="print the result as JSON, and all else to stderr")

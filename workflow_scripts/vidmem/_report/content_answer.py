@@ -21,6 +21,7 @@ from .._run import paths
 from .match_rows import matches_table
 from .outcome import outcome_of
 from .summary import summary_of_audit
+from .unexamined import EXAMINED_KEYS
 from .verdict import models_of
 
 
@@ -73,7 +74,9 @@ class ContentResults(Results):
 def content_answer(run: ContentResults) -> tuple[list[str], pd.DataFrame, dict[str, Any]]:
     """The answer on content in lines for a terminal, the content rows of matches_table, and what content.json holds."""
     models = models_of(run)
-    verdicts = {name: {"content": model["content"]} for name, model in models.items()}
+    kept = ("content", *EXAMINED_KEYS)
+    verdicts = {name: {key: value for key, value in model.items() if key in kept} for name, model in models.items()}
     outcome = outcome_of(cast(dict[str, ModelVerdict], verdicts))  # it reads only the kinds that a verdict has
     lines, details = (summary_of_audit([*models.values()], ["content"], verbose) for verbose in (False, True))
-    return lines, matches_table(run, ["content"]), {"outcome": outcome, "details": details, "models": verdicts}
+    answers = {"outcome": outcome, "answer": run.settings["answer"], "details": details, "models": verdicts}
+    return lines, matches_table(run, ["content"]), answers

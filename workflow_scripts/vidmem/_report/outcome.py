@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
-from .._audit.decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, WORDS, AnswerRule, lacking_parts
+from .._audit.decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, WORDS
 from .._metrics.registry import KINDS, REGIONS
 from .._records.values import AnswerWord, Kind, OverallAnswer
-from .._records.verdict import ModelOutcome, ModelVerdict, Outcome, Verdict
+from .._records.verdict import ModelOutcome, ModelVerdict, Outcome
 
 BY_GRAVITY: dict[AnswerWord, OverallAnswer] = {REPLAYS: "memorized", INCONCLUSIVE: INCONCLUSIVE, NO_EVIDENCE: NO_EVIDENCE}
 """The answers that may lead, the gravest first, each with its word in `outcome`."""
@@ -30,20 +30,6 @@ def overall_answer(models: Iterable[ModelVerdict]) -> OverallAnswer:
 def n_copies(model: ModelVerdict) -> int:
     """The verified copies among the samples of a model; 0 for a verdict without verification."""
     return model["content"]["verified"]["n"] if "verified" in model["content"] else 0
-
-
-def missing_parts(verdict: Verdict, model: ModelVerdict) -> list[str]:
-    """Why the rule `too_much_missing` applies to a model, also where copies have decided its answer; [] if it does not."""
-    training = model["training"] or {"n_clips": 1, "n_compared": 1}  # not known: nothing is held against it
-    listed, compared = training["n_clips"], training["n_compared"]
-    return lacking_parts(
-        {"ok": compared, "absent": listed - compared},
-        model["n_failed"],
-        model["n_prompts"],
-        AnswerRule(verdict["answer"]["margin"], verdict["answer"]["missing"]),
-        model.get("unusable"),
-        model["prompted"],
-    )
 
 
 def outcome_of(models: Mapping[str, ModelVerdict]) -> Outcome:

@@ -3,11 +3,13 @@
 import pandas as pd
 import pytest
 
-from gate_verdicts import seconds, text_of, verdict
+from gate_verdicts import FAILED_EXAMINATIONS, PARTIAL_SEARCHES, seconds, text_of, verdict
 from vidmem._audit.decide.copy_test import Copies
 from vidmem._tools.gate.comparison import compare_verdicts
 from vidmem._tools.gate.limits import check_limits
+from vidmem._tools.gate.record import gate_record
 from vidmem._tools.gate.rows import COLUMNS
+from vidmem.errors import VidmemError
 
 IDS = [f"p{number:02d}" for number in range(200)]
 RULES = {"no evidence": "nothing_found", "inconclusive": "above_real_items", "replays": "memorized_samples"}
@@ -135,8 +137,29 @@ def test_an_allowed_copy_may_expose_its_source():
 )
 def test_a_copy_passes_only_if_real_items_verify_as_closely(real, content, section, rules):
     now = audited("inconclusive", "a", copies="a", **{"rule": "held_out_copies"} | content)
-    model_of(now)["content"]["verified"]["mismatch"] = {"samples": 0.3, "real": real}
+    model_of(now)["content"]["verified"] |= {"mismatch": {"samples": 0.3, "real": real}, "held_out": {"n": 2, "of": 29}}
     assert failed(now, audited(), **section) == rules
+
+
+def among_look_alikes(copies, answer="inconclusive"):
+    """A verdict on 22 samples with loose copies, where 3 of 30 real items verify, too."""
+    made = audited(answer, prompts=22, copies=copies, rule="held_out_copies")
+    real = {"baseline": {"n": 3, "of": 30}, "held_out": {"n": 0, "of": 0}}
+    model_of(made)["content"]["verified"] |= {"mismatch": {"samples": 0.3, "real": 0.24}, **real}
+    return made
+
+
+@pytest.mark.parametrize(
+    ("now", "before", "rules"),
+    [("abcdefg", "", ["new_copies"]), ("abcdefg", "abcdefg", []), ("abcdefg", "tuvwxyz", []), ("ab", "", []), ("a", "b", [])],
+)
+def test_loose_copies_are_weighed_against_real_items_and_released_samples_together(now, before, rules):
+    assert not Copies(len(now), 22, 3, 30).are_significant
+    assert failed(among_look_alikes(now), among_look_alikes(before)) == rules
+
+
+def test_the_copies_of_a_memorized_release_excuse_no_others():
+    assert failed(among_look_alikes("abcdefgh"), among_look_alikes("stuvwxyz", "replays")) == ["new_copies"]
 
 
 @pytest.mark.parametrize(("samples", "mismatch"), [(30, 0.14), (400, 0.12)])
@@ -227,3 +250,53 @@ def test_a_pass_names_the_seconds_that_neither_audit_searched():
     text = text_of(table(made, made), made["models"])
     assert "m: Only 20 of 60 s of the training videos were compared." in text
     assert text.endswith("The models pass the gate on the searched part.")
+
+
+def why_missing(now, before, **section):
+    """The notes of the rule `missing` in the whole gate."""
+    record = gate_record(now, before, {"margin": 0, "common": 0.9, "limits": {}, **section}, 0.95)
+    notes = [rule["note"] for rule in record["rules"] if rule["rule"] == "missing"]
+    assert record["outcome"] == ("fail" if notes else "pass")
+    return "; ".join(notes)
+
+
+def with_gap(gap, answer="inconclusive"):
+    content, keys, words = (FAILED_EXAMINATIONS | PARTIAL_SEARCHES)[gap]
+    made = audited(answer, prompts=40, **content)
+    model_of(made).update(keys)
+    return made, words
+
+
+@pytest.mark.parametrize("answer", RULES)
+@pytest.mark.parametrize("gap", FAILED_EXAMINATIONS)
+def test_a_failed_examination_fails_whatever_the_answer(gap, answer):
+    now, words = with_gap(gap, answer)
+    assert words in why_missing(now, audited(answer, prompts=40))
+
+
+@pytest.mark.parametrize(("found", "n"), [(0, 0), (2, 4), (4, 4)])
+def test_a_self_test_that_is_absent_or_passed_fails_no_model(found, n):
+    assert why_missing(audited(recall={"found": found, "n": n}), audited()) == ""
+
+
+def test_a_released_verdict_that_may_have_missed_copies_still_serves():
+    assert why_missing(audited(prompts=40), with_gap("self-test")[0]) == ""
+    assert why_missing(audited(prompts=40), with_gap("unread file", "replays")[0]) == ""
+
+
+@pytest.mark.parametrize("gap", PARTIAL_SEARCHES)
+def test_a_search_of_a_part_cannot_rule_out_a_new_source(gap):
+    made, words = with_gap(gap)
+    assert why_missing(made, made) == ""
+    assert words in why_missing(made, made, new_sources=0)
+
+
+@pytest.mark.parametrize("kind", ["content", "motion"])
+def test_an_answer_that_rests_on_a_guess_neither_passes_nor_excuses_copies(kind):
+    guessed = audited("inconclusive", "a", copies="a")
+    grounds = {"reason": "a copy shows only a first frame", "remedy": "Say --first-frames none."}
+    model_of(guessed)[kind] |= {"answer": "inconclusive", "rule": "rests_on_guess", **grounds}
+    settled = audited("replays", "a", copies="a")
+    assert "--first-frames none" in why_missing(guessed, settled)
+    with pytest.raises(VidmemError, match="--first-frames none"):
+        why_missing(settled, guessed)

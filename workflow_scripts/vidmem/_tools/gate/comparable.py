@@ -3,8 +3,8 @@
 Special cases:
     * The gate refuses if the training data, the descriptors, a stated threshold, a metric or another part of the definition
       differs. If the method has changed, the way in which motion is measured may differ.
-    * It refuses if less than `gate.common` of the larger audit's prompts are in both, or if the older audit fails the rule
-      `missing`. It also refuses a verdict of a later version of vidmem.
+    * It refuses if less than `gate.common` of the larger audit's prompts are in both, or if the older audit could not
+      judge its model. It also refuses a verdict of a later version of vidmem.
     * A refusal has the exit status 1 with a configuration, and 2 between two verdicts. Between two verdicts, samples without
       prompts may differ in name and number.
     * Calibrated thresholds may differ. The gate counts at the higher one where it knows the scores.
@@ -26,7 +26,7 @@ from ..._records.verdict import ModelVerdict, Verdict
 from ..._report.phrases import part_of, searched_share, things
 from ...errors import VidmemError
 from .differences import has_other_method, has_same_samples, networks_of
-from .limits import why_incomplete
+from .limits import why_no_reference
 from .rows import NAMED
 from .same_corpus import check_corpus
 
@@ -79,7 +79,7 @@ def check_comparable(now: Verdict, before: Verdict, share: float, any_samples: b
         if not has_other_samples(now, before, one, other, any_samples):
             _check_prompts(mine, one, other, share)
             _check_tries(mine, one, other)
-        if lacking := why_incomplete(before, other):
+        if lacking := why_no_reference(before, other):
             got = f"one whose audit could not judge its model: {'; '.join(lacking)}"
             hint = "this concerns the released model, not the new one. Mend its samples or data, and audit it again"
             raise VidmemError("a released verdict to compare with", got, f"against: model {on_one_line(theirs)}", hint)

@@ -7,6 +7,7 @@ Special cases:
     * A model fails the rule `missing` if it has under half as many usable samples as the released one. A `gate.common` below
       one half lowers that share.
     * It fails that rule, too, if only the new audit leaves seconds of the training videos or of the samples unsearched.
+    * With `gate.new_sources: 0`, which --fail-on-memorized states, it fails on anything that was not searched.
     * Unchanged samples pass if only the method, the weights, the first pass or the training sources differ, even if more of
       them count as copies.
 """
@@ -20,7 +21,7 @@ from ..._base.reasons import Code
 from ..._base.text import on_one_line, some
 from ..._metrics.registry import REGIONS
 from ..._records.verdict import ModelVerdict, Verdict
-from ..._report.phrases import only_compared, unsearched_sides
+from ..._report.phrases import only_compared, unsearched, unsearched_sides
 from .comparable import check_comparable, has_other_samples, paired_models, shared_kinds, unlike_settings
 from .differences import has_other_method, is_only_measured_otherwise, notes_on_differences
 from .exposure import new_copies, new_sources
@@ -56,14 +57,13 @@ def compare_verdicts(
         named = "" if mine == theirs else f"compared with model {on_one_line(theirs)}"
         if note := _far_fewer_samples(one, other, section["common"]):
             yield gate_row(mine, one, rule="missing", passes=False, note=note, reason_code=Code.TOO_FEW.value)
-        if note := _newly_unsearched(one, other):
+        if note := _newly_unsearched(one, other) or _unchecked_sources(one, section):
             yield gate_row(mine, one, rule="missing", passes=False, note=note)
         for kind in shared_kinds(one, other):
             cells = with_notes(compared_rates(one, other, kind, rule), unlike_settings(one, other, kind), named, *differences)
             yield gate_row(mine, one, kind=kind, rule="against", **_excused(cells, is_unchanged))
-        if cells := new_copies(one, other, section):
-            is_tested = "untested" not in one["content"]["verified"]
-            yield gate_row(mine, one, kind="content", rule="new_copies", **_excused(cells, is_unchanged and is_tested))
+        if cells := new_copies(one, other, section, level):
+            yield gate_row(mine, one, kind="content", rule="new_copies", **_excused(cells, is_unchanged))
         if cells := new_sources(one, other, section):
             yield gate_row(mine, one, kind="content", rule="new_sources", **_excused(cells, is_unchanged))
         if (REGIONS in one) != (REGIONS in other):
@@ -100,3 +100,10 @@ def _newly_unsearched(now: ModelVerdict, before: ModelVerdict) -> str:
     if not (seconds := [words for side, words in mine.items() if side not in theirs]):
         return ""
     return f"{only_compared(seconds)}, and the released audit compared all; use coverage: whole, or raise longest_video_s"
+
+
+def _unchecked_sources(model: ModelVerdict, section: Mapping[str, Any]) -> str:
+    """Why an audit cannot meet the demand for no newly exposed source; '' if it can, or if nobody demands that."""
+    if section.get("new_sources") == 0 and (searched := unsearched(model.get("coverage"))):
+        return f"{searched}, so a newly exposed source is not ruled out"
+    return ""

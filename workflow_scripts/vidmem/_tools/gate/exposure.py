@@ -1,10 +1,10 @@
 """The rules `new_copies` and `new_sources`: does a model show training data that the released model did not?
 
 Special cases:
-    * A sample whose frames could not be read for verification counts as a new copy.
-    * Unless `gate.new_copies` is stated, copies pass if real items verify about as often and as closely. That needs a known
-      closeness of the real items, so it excuses nothing beside held-out duplicates, or for a model that is given frames.
-      It never excuses a close copy, with a mismatch below 0.2.
+    * Unless `gate.new_copies` is stated, copies pass if chance explains them. Real items must verify about as closely, and
+      the copies must not be significantly more frequent than among these items and the released model's samples together.
+    * That needs a known closeness of the real items, so it excuses nothing for a model that is given frames. It never excuses
+      a close copy, with a mismatch below 0.2.
     * Newly exposed sources fail a model only if its answer on content is *memorized*. Otherwise they may be chance.
     * A copy exposes its source, so `gate.new_copies` allows as many sources, unless `gate.new_sources` is stated.
     * Against a verdict without verification, copies are not compared. That fails a model if `gate.new_copies` is stated.
@@ -18,8 +18,10 @@ from typing import Any
 
 from ..._audit.align.mismatch import MAX_CLOSE_MISMATCH
 from ..._audit.decide.answers import REPLAYS
+from ..._audit.decide.copy_test import Copies
 from ..._audit.decide.rules import held_out_copies
-from ..._records.answer import ExposedSource, KindVerdict, VerifiedCopies
+from ..._base.text import some
+from ..._records.answer import ExposedSource, KindVerdict, SomeOf, VerifiedCopies
 from ..._records.match import Match
 from ..._records.verdict import ModelVerdict
 from .rows import NOT_DEFINED
@@ -27,23 +29,27 @@ from .rows import NOT_DEFINED
 NOT_VERIFIED = "not checked: a verdict has no verified copies to count, so audit its model again"
 
 
-def new_copies(now: ModelVerdict, before: ModelVerdict, section: Mapping[str, Any]) -> dict[str, Any]:
-    """Cells of the row on verified copies; {} if no limit is stated, and a verdict has no verification or neither a copy."""
+def new_copies(now: ModelVerdict, before: ModelVerdict, section: Mapping[str, Any], level: float) -> dict[str, Any]:
+    """Cells of the row on verified copies; {} if no limit is stated, and a verdict has no verification or neither a copy.
+
+    Args:
+        level: confidence level; copies are too frequent for chance if their p value is below 1 - level.
+    """
     mine, theirs = (model["content"].get("verified") for model in (now, before))
     if not mine or not theirs:
         return {"passes": False, "note": NOT_VERIFIED} if "new_copies" in section else {}
-    if not (mine["n"] or theirs["n"] or "untested" in mine or "new_copies" in section):
+    if not (mine["n"] or theirs["n"] or "new_copies" in section):
         return {}
     new, gone = _only_in(mine, theirs), _only_in(theirs, mine)
     allowed = section.get("new_copies", 0)
     note = f"{len(new)} training item{'s are' if len(new) != 1 else ' is'} newly copied"
-    count = len(new)
-    if new and "new_copies" not in section and _has_only_chance_copies(now["content"]):
-        note += ", which may be chance because real items verify as often and as closely"
-        count = 0
-    if "untested" in mine:
-        note = f"{mine['untested']['n']} samples could not be verified, and count as new copies; {note}"
-        count += mine["untested"]["n"]
+    passes = len(new) <= allowed
+    if new and "new_copies" not in section and _are_as_loose_as_real_pairs(now["content"]):
+        counts = _against_chance(now["content"], before["content"])
+        passes = counts.p >= 1 - level
+        note += ", which may be chance because" if passes else ", and chance does not explain that:"
+        note += f" {counts.copies:,} of {some(counts.samples, 'sample')} verify, against {counts.real_copies:,}"
+        note += f" of {counts.real:,} items of the baseline (p = {counts.p:.2g})"
     return {
         "before": len(theirs["training"]),
         "now": len(mine["training"]),
@@ -53,7 +59,7 @@ def new_copies(now: ModelVerdict, before: ModelVerdict, section: Mapping[str, An
         "gone": " ".join(gone),
         "allowed": allowed,
         "note": note,
-        "passes": count <= allowed,
+        "passes": passes,
     }
 
 
@@ -63,12 +69,25 @@ def _only_in(one: VerifiedCopies, other: VerifiedCopies) -> list[str]:
     return [group[0] for group in one["training"] if known.isdisjoint(group)]
 
 
-def _has_only_chance_copies(content: KindVerdict) -> bool:
+def _are_as_loose_as_real_pairs(content: KindVerdict) -> bool:
     """Whether real items outweigh the copies, and none is close. Among many samples, a close one may not decide the answer."""
     mismatch = content["verified"].get("mismatch")
     if content.get("rule") != held_out_copies.__name__ or "beyond_input" in content or not mismatch:
         return False
     return mismatch["real"] is not None and (mismatch["samples"] or 0) >= MAX_CLOSE_MISMATCH
+
+
+def _against_chance(now: KindVerdict, before: KindVerdict) -> Copies:
+    """The new model's copies beside all that is known to verify by chance: the real items, and the released model's samples.
+
+    The audit alone has only a few dozen real items. The released samples do not count if they are memorized, because their
+    copies would then excuse further ones.
+    """
+    mine, theirs = now["verified"], before["verified"]
+    baselines: list[SomeOf] = [mine.get("baseline", mine["held_out"])]
+    if before["answer"] != REPLAYS:
+        baselines.append({"n": theirs["n"], "of": theirs["of"]})
+    return Copies(mine["n"], mine["of"], sum(part["n"] for part in baselines), sum(part["of"] for part in baselines))
 
 
 def new_sources(now: ModelVerdict, before: ModelVerdict, section: Mapping[str, Any]) -> dict[str, Any]:

@@ -1,8 +1,9 @@
 """Check a single verdict: whether its audit is complete enough, and whether its rates keep the configured limits.
 
 Special cases:
-    * The rule `missing` fails a model if the answer's rule `too_much_missing` applies. Unless its answer on content is
-      *memorized*, the rules `unread_data` and `unsplit_sheets` fail it, too. So does a descriptor without a threshold.
+    * The rule `missing` fails a model whose examination has failed, whatever its answer is. It also fails one whose answer
+      rests on a guess, whose descriptor has no threshold, or whose samples seem broken and are not memorized.
+    * A released verdict is refused for fewer reasons. A copy that it has missed only makes the gate stricter.
     * The limit `memorized_rate` is on the rate of memorized samples. The other limits are on the rate by score.
 """
 
@@ -12,12 +13,11 @@ from collections.abc import Iterator, Mapping
 from typing import Literal
 
 from ..._audit.decide.answers import REPLAYS
-from ..._metrics.registry import REGIONS
+from ..._metrics.registry import KINDS, REGIONS
 from ..._records.values import Kind
 from ..._records.verdict import ModelVerdict, Verdict
 from ..._report.no_threshold import why_no_threshold
-from ..._report.outcome import missing_parts
-from ..._report.phrases import lost_seconds, unsplit_files
+from ..._report.unexamined import missing_parts, unread_parts, why_examination_failed
 from .rows import NOT_DEFINED, gate_row
 
 LIMITS: dict[str, tuple[Kind, Literal["memorized", "share", "high"]]] = {
@@ -39,21 +39,27 @@ def check_complete(verdict: Verdict) -> Iterator[dict]:
         A row of COLUMNS that fails for each such model. A whole audit gives no row.
     """
     for name, model in verdict["models"].items():
-        if lacking := why_incomplete(verdict, model):
+        if lacking := [*why_examination_failed(verdict, model, "motion"), *_why_undecided(model)]:
             yield gate_row(name, model, rule="missing", passes=False, note="; ".join(lacking))
 
 
-def why_incomplete(verdict: Verdict, model: ModelVerdict) -> list[str]:
-    """What is missing of a model beyond `answer.missing` of its verdict, each as a sentence."""
-    lacking = missing_parts(verdict, model)
-    allowed = verdict["answer"]["missing"]
-    lacking += [doubt] if (doubt := model.get("doubt")) and model["content"].get("answer") != REPLAYS else []
-    lacking += lost_seconds(model.get("coverage"), allowed) if model["content"].get("answer") != REPLAYS else []
-    if (sheets := unsplit_files(model.get("coverage"))) and model["content"].get("answer") != REPLAYS:
-        lacking.append(f"{sheets} (--grid)")
+def why_no_reference(verdict: Verdict, model: ModelVerdict) -> list[str]:
+    """Why a released model's verdict cannot serve for a comparison, each as a part of a sentence; [] if it can."""
+    unread = [] if model["content"].get("answer") == REPLAYS else unread_parts(verdict, model, "motion")
+    return [*missing_parts(verdict, model), *unread, *_why_undecided(model)]
+
+
+def _why_undecided(model: ModelVerdict) -> list[str]:
+    """Why an audit cannot judge the samples that it has examined."""
+    reasons = []
+    if (doubt := model.get("doubt")) and model["content"].get("answer") != REPLAYS:
+        reasons.append(doubt)
     if why := why_no_threshold(model["content"]["definition"]):
-        lacking.append(f"only verified copies count, because {why}")
-    return lacking
+        reasons.append(f"only verified copies count, because {why}")
+    answers = (model[kind] for kind in (*KINDS, REGIONS) if kind in model)
+    if guessed := next((found for found in answers if found.get("rule") == "rests_on_guess"), None):
+        reasons.append(f"{guessed['reason']}. {guessed['remedy'].removesuffix('.')}")
+    return reasons
 
 
 def check_limits(verdict: Verdict, limits: Mapping[str, float]) -> Iterator[dict]:

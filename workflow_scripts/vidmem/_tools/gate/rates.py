@@ -12,8 +12,8 @@ Special cases:
     * `gate.too_few: pass`, or a limit on the same kind, lets every rise through that is not significant.
     * A rate that the new verdict does not define fails if it is on content, or if the released model had it and the new
       samples are no videos. Videos in which nothing moves have no flag by motion.
-    * A note says if the search misses most edited copies, or if it flags most real items. That may hide a rise, but fails no
-      model, which could do nothing about it.
+    * A note says if the search by motion or regions misses most edited copies, or if it flags most real items. That may hide
+      a rise, but fails no model, which could do nothing about it. By content, the rule `missing` judges the self-test.
 """
 
 from __future__ import annotations
@@ -208,7 +208,7 @@ def _too_few(model: ModelVerdict, cells: Mapping[str, Any], passes: bool) -> str
 
 def _why_a_rise_may_hide(found: KindVerdict, kind: Kind, counts: Counts, rule: RateRule) -> list[str]:
     notes = []
-    if (recall := Recall.stated_in(found)).is_low:
+    if kind != "content" and (recall := Recall.stated_in(found)).is_low:
         notes.append(f"the search finds only {recall.found} of {recall.n} edited copies, so it may miss a rise")
     baseline = found.get("held_out")
     if counts.what == "flagged" and baseline and (share := baseline["share"] or 0) > 1 - rule.notable:
