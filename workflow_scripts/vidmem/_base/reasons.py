@@ -50,6 +50,8 @@ class Code(StrEnum):
     """A trainer saved it as its input, beside its samples."""
     GIVEN = auto()
     """It was given to the model as the input of a sample."""
+    REFERENCE = auto()
+    """A list names it as a reference that the model is given, or it shows nothing but such a reference."""
     REAL_BESIDE_SAMPLES = auto()
     """It is named as real data, and lies among samples."""
     SAMPLES_BESIDE_REAL = auto()

@@ -23,7 +23,7 @@ from __future__ import annotations
 
 import glob
 import os
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from functools import cache, cached_property
@@ -37,12 +37,14 @@ from ..listing.folders.episode_lists import is_episode_list
 from ..listing.folders.folder import Folder
 from ..listing.folders.folder_segments import FolderSegments
 from ..listing.folders.named_files import walk_source
+from ..listing.folders.references import REFERENCES
 from ..listing.folders.sequences import EVERY_FRAME
 from ..listing.folders.tree import is_packed, matcher
 from ..listing.list_root import PATH, root_of_list
 from ..listing.samples.listing import as_source, is_folder
 from ..listing.stored_samples import has_stored_samples, stored_format
 from ..listing.trainers.name_parts import FOOTAGE_SUFFIXES
+from .reference_keys import reference_lists
 from .shared_arrays import Claims, claims_of, lost_arrays, names_a_part
 from .sheet_keys import sheet_keys
 from .small_samples import sizes_of_small_samples
@@ -228,6 +230,8 @@ def settle(config: Config) -> tuple[Added, list[str]]:
                 notices.append(f"The list of samples {side.path} names {told}. They will match themselves.")
         if _has_unwanted_videos(config, name, corpus, side.keys | added.get(name, {})):
             added.setdefault(name, {})["sequences"] = "never"
+    for name, lists in _references(config, sides, added).items():
+        added.setdefault(name, {})[REFERENCES] = lists
     kept = {name: side.keys | added.get(name, {}) for name, (_, side) in sides.items()}
     for name, (corpus, side) in sides.items():
         if side.rank == 2 and has_stored_samples(side.path):
@@ -244,6 +248,18 @@ def settle(config: Config) -> tuple[Added, list[str]]:
         for name, size in sizes_of_small_samples(config, corpus, with_sheets).items():
             added.setdefault(name, {})["size"] = size
     return added, notices
+
+
+def _references(config: Config, sides: Mapping[str, tuple[str, _Side]], added: Added) -> dict[str, dict[str, str]]:
+    """The key REFERENCES of each side that needs it. The samples share that of their training data."""
+    lists = defaultdict[tuple[str, bool], dict[str, str]](dict)
+    audited = {model["corpus"] for model in config["models"].values()} - {config.get("duplicates")}
+    for name, (corpus, side) in sides.items():
+        if side.rank < 2 and corpus in audited:
+            lists[corpus, side.rank == 1] |= reference_lists(
+                side.keys | added.get(name, {}), {} if side.is_list else side.files
+            )
+    return {name: own for name, (corpus, side) in sides.items() if (own := lists[corpus, side.rank == 1])}
 
 
 def _has_unwanted_videos(config: Config, name: str, corpus: str, keys: Config) -> bool:

@@ -1,0 +1,48 @@
+"""Which lists of an audit's real data say that some of its files are references; see ../listing/folders/references.py.
+
+Standard library only, except for Parquet and workbooks.
+
+Special cases:
+    * The lists of a folder lie in it, and have a target among its files. One that is named as `dataset`, `metadata` or `train`
+      may also lie directly in the folder above.
+    * `vidmem duplicates` and `vidmem split` compare references, too, because examples may differ in nothing else.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Mapping
+from pathlib import Path
+
+from ..._base.folder_walk import entries_of
+from ..._config.schema import Config
+from ..listing.folders.references import examples_of, lists_among, names_references
+from ..listing.folders.tree import is_hidden, matcher
+from ..listing.list_root import root_of_list
+
+NAMES_ABOVE = ("dataset", "metadata", "train")
+"""How the names of lists begin that are opened in the folder above. It may be a whole home."""
+
+
+def reference_lists(source: Config, files: Mapping[str, str]) -> dict[str, str]:
+    """All lists of a source's files, each with its root_of_list, if one of them names references; else none.
+
+    Args:
+        files: name of each file of the source, as `exclude` matches it -> its resolved path.
+    """
+    path = Path(source["path"])
+    if source["kind"] == "list":
+        return {str(path): str(root_of_list(path, source["split"]))} if names_references(path) else {}
+    if not path.is_dir():
+        return {}
+    is_excluded = matcher(source.get("exclude", ()))
+    own = {name: file for name, file in files.items() if not is_hidden(name) and not is_excluded(name)}
+    beside = (entry.path for entry in entries_of(Path(os.path.normpath(path / ".."))) if not entry.problem and not entry.folder)
+    above = (file for file in beside if file.name.lower().startswith(NAMES_ABOVE))
+    lists = [*lists_among(path / name for name in own), *lists_among(above)]
+    if not any(map(names_references, lists)):
+        return {}
+    resolved = set(own.values())
+    roots = {one: root_of_list(one, source["split"]) for one in lists}
+    lists = [one for one in lists if any(resolved.intersection(example.targets) for example in examples_of(one, roots[one]))]
+    return {str(one): str(roots[one]) for one in lists} if any(map(names_references, lists)) else {}
