@@ -229,7 +229,9 @@ $defs:
         default: sidecar
       first_frames:
         expert: true
-        description: Folder of the images that image-to-video samples start from. Names or pixels match them to the samples.
+        description: >-
+          Folder of the images that image-to-video samples start from. Names or pixels match them to the samples. none states
+          that the model was given no frames.
         type: string
         minLength: 1
       frames:
@@ -269,6 +271,11 @@ $defs:
         description: Heights and widths that the tiles of a sheet are expected to have. Defaults to those of the training images.
         type: array
         items: {type: array, items: {type: integer, minimum: 1}, minItems: 2, maxItems: 2}
+      trained_on:
+        expert: true
+        description: Patterns of files that count as training data. Defaults to those to which the training folder has links.
+        type: array
+        items: {type: string, minLength: 1}
       unsplit:
         expert: true
         description: Patterns of files not to split. Without this key and grid, files resembling a training image stay whole.

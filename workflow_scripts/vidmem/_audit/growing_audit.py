@@ -15,7 +15,7 @@ from .._run.opened import OpenRun
 from . import steps
 from .pipeline.sample_shards import SampleShards
 
-LISTING_KEYS = ("path", "captions", "include", "exclude", "unsplit", "training_sizes", "sequences")
+LISTING_KEYS = ("path", "captions", "include", "exclude", "trained_on", "unsplit", "training_sizes", "sequences")
 """Keys of a model that change which samples are listed, but not how a listed sample is compared."""
 
 Samples = dict[str, Made]

@@ -15,6 +15,7 @@ import pandas as pd
 from .clip_table import usable
 from .identity import shard_of, video_of
 from .packed import PackedSort
+from .set_aside import is_set_aside, without_set_aside
 from .shards import load_shards
 from .store import load_table, load_tables, stacked
 
@@ -28,12 +29,16 @@ class ClipShards:
     A set that fits into one batch is read once, and then stays in memory. So do samples and controls, because the id of a
     sample does not tell its shard.
 
+    Args:
+        with_set_aside: whether the table has the files that are set aside; see set_aside.py.
+
     Attributes:
         batches: the numbers of the shards in each table that `each` yields.
     """
 
-    def __init__(self, paths: Iterable[Path | str]) -> None:
+    def __init__(self, paths: Iterable[Path | str], with_set_aside: bool = False) -> None:
         self.paths = [str(path) for path in paths]
+        self._with_set_aside = with_set_aside
         self._is_corpus = any(Path(path).parent.name.startswith("corpus-") for path in self.paths)
         self.batches = _batches(self.paths) if self._is_corpus else [list(range(len(self.paths)))]
         self._lock = threading.Lock()
@@ -60,8 +65,17 @@ class ClipShards:
         return len(self.batches) == 1
 
     @cached_property
-    def _held(self) -> pd.DataFrame:
+    def _stored(self) -> pd.DataFrame:
         return stacked([load_table(path).assign(shard=number) for number, path in enumerate(self.paths)])
+
+    @cached_property
+    def _held(self) -> pd.DataFrame:
+        return self._stored if self._with_set_aside else without_set_aside(self._stored, "clip_id")
+
+    @property
+    def has_set_aside(self) -> bool:
+        """Whether a set of samples has files that are set aside."""
+        return bool(is_set_aside(self._stored["clip_id"]).any())
 
     @cached_property
     def _held_ids(self) -> pd.Index:

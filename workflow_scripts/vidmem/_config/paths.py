@@ -55,7 +55,8 @@ def resolve_paths(config: MutableMapping[str, Any], origins: Sequence[Origin], f
     shared: dict[Path, list[str]] = {}
     for names in [names for key in PATH_KEYS for names in places_of_key(config, key.split("."))]:
         value, file = value_at(config, names), _set_by(origins, names)
-        if isinstance(value, str) and value and file and not _in_repository(config, names):
+        is_path = isinstance(value, str) and value and (names[-1], value) != ("first_frames", "none")
+        if is_path and file and not _in_repository(config, names):
             own, only = _resolved(value, file, folder, _is_model(config, names))
             value_at(config, names[:-1])[names[-1]] = resolved[file, value] = own
             shared.setdefault(file, []).extend([value] if only else [])

@@ -189,8 +189,8 @@ class ModelVerdict(TypedDict):
     without_input: NotRequired[SomeOf]
     """Compared samples without an input, out of all. Present if others have one, because no sample is ranked then."""
     first_frame_matches: NotRequired[SomeOf]
-    """Flagged samples without an input that match a training video best at its first frame, out of all flagged ones without
-    an input. Present if they are at least a third. The model may have been given these frames."""
+    """Flagged samples that match only the first frame of a training video, out of all flagged ones. The model may have been
+    given these frames. Absent once the model has the key `first_frames`."""
     shared: NotRequired[SomeOf]
     """Samples that match several training items by content, out of those that match any. Present if they are the majority.
     They may share a logo or a layout rather than a scene."""

@@ -40,7 +40,6 @@ class RunAnswer:
         left_over_weights: the names of the weights that a rollback has left behind.
         excused: the names of the training items that the base model already copies.
         is_conditioned: whether the model was given frames.
-        may_be_conditioned: whether the samples of all steps look as if it was, although nobody has named any.
         n_unnamed, n_unnamed_copies: the compared samples whose names state no step, and the copies among them.
         n_abandoned, n_abandoned_copies: the same for the samples of this run that a rollback has left behind.
         recall: that of the search by content.
@@ -58,7 +57,6 @@ class RunAnswer:
     left_over_weights: Sequence[str] = ()
     excused: Sequence[str] = ()
     is_conditioned: bool = False
-    may_be_conditioned: bool = False
     n_unnamed: int = 0
     n_unnamed_copies: int = 0
     n_abandoned: int = 0
@@ -142,7 +140,6 @@ class RunAnswer:
         return [
             NOT_MEASURED,
             *self._why_motion_stays(),
-            *self._given_frames(),
             *self._first_step(),
             *self._left_out(),
             *self._missing_weights(),
@@ -159,17 +156,10 @@ class RunAnswer:
         if any(self._motion()):
             yield "Copied motion rules out no checkpoint, because some trainings are meant to copy it."
 
-    def _given_frames(self) -> Iterator[str]:
-        if self.may_be_conditioned or self._first_samples["from_first_frame"].any():
-            yield (
-                "Samples match training data from their first frame. If the model was given that frame, "
-                "this answer may be wrong: add --first-frames FOLDER."
-            )
-
     def _first_step(self) -> Iterator[str]:
         first = self.training.checkpoints[0]
         samples = self._first_samples
-        real = samples.loc[samples["copy"] & samples["may_be_real"] & ~samples["from_first_frame"], "file"]
+        real = samples.loc[samples["copy"] & samples["may_be_real"], "file"]
         if len(real):
             yield (
                 f"{short_name(real.iloc[0], 60)} may be a real image that the trainer saved. "

@@ -11,6 +11,7 @@ import pandas as pd
 
 from .._audit.align.mismatch import MAX_CLOSE_MISMATCH
 from .._audit.decide.base_model import with_excuses
+from .._audit.decide.guesses import first_frame_samples
 from .._audit.decide.results import Results
 from .._audit.decide.table import counted_rows, scored_rows
 from .._audit.extract.scale import scale_of
@@ -32,7 +33,6 @@ class TrainerSamples(NamedTuple):
 
     Attributes:
         table: a row for each, with `sample` (a clip id), `file`, `trainer` and `prompt`, and what judge_checkpoints reads.
-            `from_first_frame` says whether a video is flagged from its start, although no input is named.
         abandoned: the rows that a rollback has left behind, which `table` does not have.
     """
 
@@ -78,6 +78,8 @@ def _stated(name: SampleName) -> dict[str, Any]:
 
 
 def _found(findings: pd.DataFrame, clips: pd.DataFrame) -> pd.DataFrame:
+    # A frame that the model may have been given rules out no checkpoint.
+    findings = findings.assign(memorized=findings["memorized"] & ~findings["sample"].isin(first_frame_samples(findings)))
     pairs = findings[findings["kind"] == "content"]
     rows = counted_rows(findings, "content").set_index("sample")
     clips = clips.set_index("clip_id").loc[rows.index]
@@ -96,7 +98,6 @@ def _found(findings: pd.DataFrame, clips: pd.DataFrame) -> pd.DataFrame:
         "memorized_items": _items_by_sample(pairs[pairs["memorized"]], rows.index),
         "copied_motion": scored_rows(findings, "motion").set_index("sample")["flagged"].astype("boolean"),
         "is_regularization": rows["is_regularization"] & ~rows.index.isin(of_examples["sample"]),
-        "from_first_frame": from_first_frame,
         "may_be_real": from_first_frame & (2 * rows["frames"] < clips["count"]),  # a frame that the model was given
         "pixels": clips["pixels"],
     }

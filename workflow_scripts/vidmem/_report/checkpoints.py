@@ -120,7 +120,6 @@ def _answers(samples: TrainerSamples, run: Results, model: str, pooled: ModelVer
             left_over_weights=[readable(path.name) for key, path in samples.weights.left_over.items() if key[0] == name],
             excused=sorted(training_file(provenance[item])[0] or item for item in excused),
             data_options=data_options_of(run, settings),
-            may_be_conditioned="first_frame_matches" in pooled,
             recall=Recall.stated_in(pooled["content"]),
         )
         yield name, answer

@@ -13,10 +13,11 @@ import pandas as pd
 from .._audit.calibrate.thresholds import Threshold
 from .._audit.decide.answers import REPLAYS, UNDEFINED, AnswerRule, Floor, lacking_parts
 from .._audit.decide.evidence import Evidence, Rate
+from .._audit.decide.guesses import first_frame_samples, guesses_behind
 from .._audit.decide.prompts import has_unknown_prompts
 from .._audit.decide.recall import NO_SELF_TEST, Recall
-from .._audit.decide.rules import Answer, Circumstances, Grounds, above_benchmark, answer
-from .._audit.decide.table import at_threshold
+from .._audit.decide.rules import Answer, Circumstances, Grounds, above_benchmark, answer, rests_on_guess
+from .._audit.decide.table import at_threshold, counted_rows, findings_from
 from .._audit.search.scores import VerdictRule, prompt_verdicts
 from .._audit.sources.table import Sources
 from .._audit.verify.candidates import MIN_TESTED_SCORE
@@ -25,6 +26,7 @@ from .._base.reasons import Code, reason_cells, reason_in, reworded
 from .._base.statistics import Interval, IntervalRule
 from .._config.audit import CALIBRATED, is_prompted
 from .._config.descriptor_words import descriptor_of, is_sscd
+from .._inputs.datasets.items.roles import DOUBTFUL_NAMES
 from .._metrics.registry import KINDS, REGIONS, metric_of
 from .._records.answer import CalibratedAnswer, Definition, Difference, Dismissed, KindVerdict, ScoreBaseline, ScoreRate
 from .._records.coverage import Coverage, Unusable
@@ -37,7 +39,6 @@ from .calibrated_thresholds import Calibrated, copies_found
 from .clip_counts import count_unusable
 from .corpus_counts import CorpusCounts
 from .digests import digest_of_clips, samples_identity
-from .first_frame_matches import first_frame_matches
 from .no_threshold import NO_THRESHOLD, why_no_threshold
 from .phrases import SIDES, lost_seconds, unread_files, unsearched, unsplit_files
 from .rate_tables import HELD_OUT
@@ -66,6 +67,7 @@ class ModelResults:
         calibrated_shares: the same at these thresholds.
         sources: the training sources of the corpus.
         calibration: the scores of the corpus's negatives and controls; None if they are not known.
+        with_set_aside: the findings if the files that are set aside count as samples; empty without such files.
     """
 
     name: str
@@ -86,6 +88,7 @@ class ModelResults:
     calibrated_shares: pd.DataFrame | None = None
     sources: Sources = field(default_factory=Sources)
     calibration: pd.DataFrame | None = None
+    with_set_aside: pd.DataFrame = field(default_factory=lambda: findings_from([]))
 
     @cached_property
     def interval(self) -> IntervalRule:
@@ -101,6 +104,12 @@ class ModelResults:
     def training_by_id(self) -> pd.DataFrame:
         """The rows of the corpus, by id."""
         return self.training.set_index("clip_id")
+
+    @cached_property
+    def doubtful_training(self) -> set[str]:
+        """The ids of the matched training items whose names say that they may be something else."""
+        is_doubtful = self.training["provenance"].str.contains(f'"{DOUBTFUL_NAMES}"', regex=False)
+        return set(self.training.loc[is_doubtful, "clip_id"])
 
     @cached_property
     def unusable(self) -> dict[Side, Unusable]:
@@ -161,9 +170,9 @@ def _add_circumstances(verdict: ModelVerdict, results: ModelResults) -> None:
         verdict["without_input"] = without_input
     if leaks := keys.leaks(results.real_findings):
         verdict["leaks"] = leaks
-    is_supplied = results.config["models"][results.name].get("kind") == "files"
-    if is_supplied and (at_first_frames := first_frame_matches(results.findings, results.clips, results.training)):
-        verdict["first_frame_matches"] = at_first_frames
+    if samples := first_frame_samples(results.findings):
+        n_flagged = int(counted_rows(results.findings, "content")["flagged"].sum())
+        verdict["first_frame_matches"] = {"n": len(samples), "of": n_flagged}
 
 
 def _kind_verdict(kind: Kind, results: ModelResults, is_content_memorized: bool = False) -> KindVerdict:
@@ -200,7 +209,7 @@ def _kind_verdict(kind: Kind, results: ModelResults, is_content_memorized: bool 
         verdict["recall"]["text"] = recall_text
     if results.is_verified and kind in KINDS:
         _add_rates_of_samples(verdict, evidence, results)
-    if calibrated := _at_calibrated_threshold(evidence, circumstances, results):
+    if given.rule != rests_on_guess.__name__ and (calibrated := _at_calibrated_threshold(evidence, circumstances, results)):
         verdict["calibrated"] = calibrated
     if dismissed := _without_dismissed(evidence, results):
         verdict["dismissed"] = dismissed
@@ -269,6 +278,7 @@ def _circumstances(evidence: Evidence, results: ModelResults) -> Circumstances:
         recall=_recall(evidence, results, _definition(evidence.kind, results).get("threshold")),
         has_unknown_prompts=has_unknown_prompts(results.clips),
         why_no_threshold=why_no_threshold(_definition(evidence.kind, results)),
+        guesses=[*guesses_behind(evidence, results.with_set_aside, results.doubtful_training)],
     )
 
 
@@ -333,7 +343,7 @@ def _at_calibrated_threshold(
         return None  # no real item is left that did not choose the threshold
     real = evidence.real_findings[~evidence.real_findings["calibrates"]]
     findings = at_threshold(evidence.findings, threshold.threshold).assign(baseline="")  # all that are left are held out
-    circumstances = replace(circumstances, recall=_recall(evidence, results, threshold.threshold))
+    circumstances = replace(circumstances, recall=_recall(evidence, results, threshold.threshold), guesses=())
     given = answer(replace(evidence, findings=findings, real_findings=at_threshold(real, threshold.threshold)), circumstances)
     return {
         "threshold": threshold.threshold,

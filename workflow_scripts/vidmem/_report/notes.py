@@ -11,7 +11,7 @@ from typing import Any, Final, Literal, NamedTuple, get_args
 
 from .._audit.decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, WORDS
 from .._audit.decide.recall import Recall
-from .._audit.decide.rules import GRID_REMEDY, no_threshold, unsplit_sheets
+from .._audit.decide.rules import GRID_REMEDY, no_threshold, rests_on_guess, unsplit_sheets
 from .._audit.verify.grades import template_words
 from .._base.reasons import Code
 from .._base.text import on_one_line, percent, sentence, short_name, some, threshold_text
@@ -131,15 +131,11 @@ def _not_compared(model: ModelVerdict) -> Iterator[Note]:
 
 
 def first_frame_notes(model: ModelVerdict) -> Iterator[Note]:
-    """Whether the model may have been given frames that the audit does not know of, or was given some only."""
-    if samples := model.get("first_frame_matches"):
+    """Samples that may have been given a frame, if the answer holds without them; and those that were given none."""
+    if (samples := model.get("first_frame_matches")) and model["content"].get("rule") != rests_on_guess.__name__:
         verb = "matches" if samples["n"] == 1 else "match"
-        text = (
-            f"{samples['n']:,} of {some(samples['of'], 'flagged sample')} {verb} a training video best at its first frame. "
-            "If the model was given that frame, this is no memorization: name the folder of the given images with "
-            "--first-frames, or with first_frames= in Python."
-        )
-        yield Note("first_frames", NOT_COMPARED, dict(samples), text)
+        text = f"{samples['n']:,} of {some(samples['of'], 'flagged sample')} {verb} only the first frame of a training video"
+        yield Note("first_frames", EXPLAINS, dict(samples), f"{text}. The answer is the same without such samples.")
     if samples := model.get("without_input"):
         text = (
             f"{samples['n']:,} of {some(samples['of'], 'sample')} had no input. Beside samples with an input, these count as "

@@ -28,7 +28,7 @@ from .._records.verdict import ModelVerdict, Verdict
 from .checkpoint_answer import excused_sentence
 from .phrases import unread_count, unread_files
 
-KEYS_THAT_NAME_ITEMS = {"corpora", "include", "exclude", "only", "first_frames", "clip", "collection", "unseen"}
+KEYS_THAT_NAME_ITEMS = {"corpora", "include", "exclude", "only", "trained_on", "first_frames", "clip", "collection", "unseen"}
 """Keys of a configuration, at any depth, whose values may be the names of files of real data."""
 
 PrivateSamples = Mapping[tuple[str, str], str]

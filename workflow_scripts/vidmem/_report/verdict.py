@@ -13,7 +13,7 @@ import pandas as pd
 from .. import __version__
 from .._audit.decide.results import Results
 from .._audit.decide.review import listed_decisions
-from .._audit.pipeline.decide import findings_of, matched_clips
+from .._audit.pipeline.decide import findings_of, findings_with_set_aside, matched_clips
 from .._base.code_location import code_commit
 from .._base.formats import VERDICT_FORMAT
 from .._base.identity import hash_text
@@ -85,6 +85,7 @@ def models_of(run: Results) -> dict[str, ModelVerdict]:
             calibrated_shares=calibrated_rates,
             sources=run.matched_sources(name),
             calibration=run.scores(f"calibration-{corpus}"),
+            with_set_aside=findings_with_set_aside(run, name),
         )
         model = models[name] = model_verdict(results, files.get(name))
         add_shared(model, *shared[name])

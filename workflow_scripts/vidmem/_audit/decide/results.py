@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import copy
 import math
 import re
 from collections.abc import Callable, Hashable, Iterable, Mapping
@@ -14,6 +15,8 @@ import pandas as pd
 
 from ..._base.clip_shards import ClipShards
 from ..._base.machine.system import relative
+from ..._base.set_aside import without_set_aside
+from ..._base.shards import load_shards
 from ..._base.statistics import IntervalRule
 from ..._base.store import load_csv, load_table, load_tables, stacked
 from ..._config.audit import described
@@ -61,6 +64,7 @@ class Results:
         self._clip_shards: dict[str, ClipShards] = {}
         self._matched_sources: dict[str, Sources] = {}
         self._decisions: dict[tuple[str, str], Mapping[tuple[str, str, str], str]] = {}
+        self._with_set_aside = False
 
     @classmethod
     def of(cls, run: OpenRun) -> Self:
@@ -74,6 +78,14 @@ class Results:
         """All files in the folder of a finished run, whichever version of vidmem made it."""
         results = cls(root, [], settings)
         results._files = {todays_name(relative(path, root)): str(path) for path in sorted(root.rglob("*"))}
+        return results
+
+    def with_set_aside(self) -> Self:
+        """The same results, in which the files that are set aside count as samples; see _base/set_aside.py."""
+        results = copy.copy(self)
+        results._with_set_aside = True
+        results._read, results._matched_sources, results._decisions = {}, {}, {}
+        results._clip_shards = {name: shards for name, shards in self._clip_shards.items() if name.startswith("corpus-")}
         return results
 
     # What the configuration says.
@@ -174,7 +186,8 @@ class Results:
         """Clip table of a set, as a stream or by id."""
         if clips not in self._clip_shards:
             lists = self.files(paths.SHARD_LIST(set=clips))  # that of the flows may have only the paired videos
-            self._clip_shards[clips] = ClipShards.listed(min(lists, key=paths.SHARD_LIST(kind="motion").fits))
+            shards = load_shards(min(lists, key=paths.SHARD_LIST(kind="motion").fits))
+            self._clip_shards[clips] = ClipShards(shards["clips"], self._with_set_aside)
         return self._clip_shards[clips]
 
     def clips(self, clips: str) -> pd.DataFrame:
@@ -189,7 +202,8 @@ class Results:
 
     def parts(self, path: RunPath) -> pd.DataFrame:
         """The tables that fit a path with open fields, as one."""
-        return load_tables(self.files(path))
+        table = load_tables(self.files(path))
+        return table if self._with_set_aside else without_set_aside(table, "query")
 
     def parts_once(self, path: RunPath) -> pd.DataFrame:
         """The same as `parts`, but the files are read only at the first call."""

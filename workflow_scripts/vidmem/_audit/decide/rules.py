@@ -17,6 +17,7 @@ from ..calibrate.ranks import MIN_HELD_OUT_SOURCES
 from .answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, AnswerRule, enough_clips
 from .copy_test import Copies
 from .evidence import FLAGGED_PROMPTS, SCENE_MATCHES, Comparison, Evidence, Rate
+from .guesses import Guess
 from .recall import NO_SELF_TEST, Recall
 from .table import COMMON_SCENE
 
@@ -53,6 +54,7 @@ class Circumstances:
         recall: what the search by this kind finds of the audit's edited copies.
         has_unknown_prompts: whether samples count as independent because nothing tells their prompts.
         why_no_threshold: why the descriptor has no threshold.
+        guesses: what vidmem has assumed about the user's files.
     """
 
     why_undefined: str = ""
@@ -69,6 +71,7 @@ class Circumstances:
     recall: Recall = NO_SELF_TEST
     has_unknown_prompts: bool = False
     why_no_threshold: str = ""
+    guesses: Sequence[Guess] = ()
 
 
 class Grounds(NamedTuple):
@@ -102,6 +105,16 @@ def answer(evidence: Evidence, circumstances: Circumstances) -> Answer:
         if grounds:
             return Answer(word, rule.__name__, grounds)
     return Answer(NO_EVIDENCE, nothing_found.__name__, nothing_found(evidence, circumstances))
+
+
+def rests_on_guess(evidence: Evidence, circumstances: Circumstances) -> Grounds | None:
+    """The other rules would give another answer if a guess about the user's files were wrong."""
+    without_guesses = replace(circumstances, guesses=())
+    for guess in circumstances.guesses:
+        words = {answer(reading, without_guesses).word for reading in (evidence, guess.otherwise)}
+        if len(words) > 1 and words != {NO_EVIDENCE, UNDEFINED}:
+            return Grounds(guess.doubt, remedy=guess.remedy)
+    return None
 
 
 def no_score(evidence: Evidence, circumstances: Circumstances) -> Grounds | None:
@@ -409,6 +422,7 @@ def nothing_found(evidence: Evidence, circumstances: Circumstances) -> Grounds:
 
 
 RULES: Sequence[tuple[Callable[[Evidence, Circumstances], Grounds | None], AnswerWord]] = (
+    (rests_on_guess, INCONCLUSIVE),
     (no_score, UNDEFINED),
     (verified_copies, REPLAYS),
     (motion_of_copies, REPLAYS),

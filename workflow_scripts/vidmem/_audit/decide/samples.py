@@ -208,6 +208,7 @@ def _rows_of_sample(segments: list[Segment], tests: Sequence[Segment], fps: floa
     decided_sources = {segment["source"] for segment in segments if segment["decision"]}
     reasons = [test["reason"] for test in tests if test["reason"] and test["reference"] not in decided_sources]
     counted["why_untested"] = reasons[0] if reasons else ""
+    counted["only_first_frame"] = any(test["only_first_frame"] for test in tests)
     further = [segment for segment in segments if segment["verified"] and not segment["listed"]]
     return [as_moment(segment) if is_aligned and _is_moment(segment) else segment for segment in (*listed, *further)]
 

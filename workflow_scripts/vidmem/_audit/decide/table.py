@@ -80,6 +80,7 @@ SAMPLE_COLUMNS: dict[str, Any] = {
     "scene_is": "",  # for a close match that is not memorized
     "why_untested": "",  # why a pair that was due could not be tested
     "started_from": "",  # for a model that was given frames
+    "only_first_frame": False,  # whether it shows no more of its source than the first frame, which it may have been given
     "continuation": np.nan,  # score against the true continuation of a held-out input
     "calibrates": False,  # whether a real item helped to choose the calibrated thresholds
 }

@@ -13,6 +13,7 @@ import pandas as pd
 
 from ..._base.array_rows import ArrayRows
 from ..._base.clip_table import REFERENCE_SPLITS, query_clips, usable
+from ..._base.set_aside import without_set_aside
 from ..._base.shards import LISTED, load_shards
 from ..._base.store import load_array, load_table, load_tables, stacked
 from ..._inputs.datasets.items.item import shard_of_clip
@@ -159,16 +160,20 @@ def listed_features(path: Path | str, kind: str, chosen: Collection[str] | None 
 
     Args:
         kind: 'content' or 'motion'.
-        chosen: clip ids that are opened; None for all clips. Only their rows are held in memory.
+        chosen: clip ids that are opened; None for all that are not set aside. Only their rows are held in memory.
     """
     listed = load_shards(path)
     clips, arrays, rows = (listed[name] for name in LISTED[kind])
-    return load_features(clips, arrays, rows) if chosen is None else load_chosen(clips, arrays, rows, chosen)
+    if chosen is not None:
+        return load_chosen(clips, arrays, rows, chosen)
+    features = load_features(clips, arrays, rows)
+    counted = without_set_aside(features.clips, "clip_id")
+    return features if len(counted) == len(features.clips) else features.only(counted["clip_id"].tolist())
 
 
 def listed_clips(path: Path | str, columns: Sequence[str] | None = None) -> pd.DataFrame:
-    """Clip table of all shards of a list, with all columns or some."""
-    return load_tables(load_shards(path)["clips"], columns)
+    """Clip table of all shards of a list, with all columns or some, and without the files that are set aside."""
+    return without_set_aside(load_tables(load_shards(path)["clips"], columns), "clip_id")
 
 
 def can_stay_mapped(arrays: ShardFiles) -> bool:

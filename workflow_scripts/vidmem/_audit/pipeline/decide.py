@@ -11,7 +11,8 @@ from typing import Any, cast
 import pandas as pd
 
 from ..._base.store import load_table, stacked
-from ..._metrics.registry import CONTINUATION, KINDS, OWN, REGIONS, aligning_metrics
+from ..._inputs.datasets.items.roles import LINKED
+from ..._metrics.registry import CONTINUATION, GSSCD, KINDS, OWN, REGIONS, aligning_metrics
 from ..._records.values import Kind
 from ..._run import paths
 from ..decide.baseline_choice import chosen_baseline
@@ -32,14 +33,23 @@ from ..decide.table import (
 from ..verify.grades import HELD_OUT, LEFT_OUT, SAMPLE, verification_table
 from .records import Matches
 
+WITH_SET_ASIDE = "with-set-aside-"
+"""Before the name of a model, it names the findings in which the files that are set aside count as samples."""
+
 
 def decide(run: Results) -> pd.DataFrame:
-    """The table of findings of a whole run. Its column `set` names the samples of a model, or the real items of a corpus."""
+    """The table of findings of a whole run.
+
+    Its column `set` names the samples of a model, the same with the files that are set aside, or the real items of a corpus.
+    """
     real = {corpus: run.compute_once(partial(real_findings, run, corpus), ("findings", corpus)) for corpus in run.corpora}
     tables = []
     for model, about in run.models.items():
         findings = _model_findings(run, model, real[about["corpus"]])
         tables.append(findings.assign(set=f"generated-{model}"))
+        if run.clip_shards(f"generated-{model}").has_set_aside:
+            findings = _model_findings(run.with_set_aside(), model, real[about["corpus"]])
+            tables.append(findings.assign(set=f"{WITH_SET_ASIDE}{model}"))
     for corpus, findings in real.items():
         tables.append(findings.assign(set=f"corpus-{corpus}"))
     return stacked(tables)
@@ -57,6 +67,13 @@ def findings_of(run: Results, name: str) -> pd.DataFrame:
     return of_set.reset_index(drop=True)
 
 
+def findings_with_set_aside(run: Results, model: str) -> pd.DataFrame:
+    """The findings on a model if its files that are set aside count as samples; empty if it has none."""
+    if not run.clip_shards(f"generated-{model}").has_set_aside:
+        return findings_from([])
+    return findings_of(run, f"{WITH_SET_ASIDE}{model}")
+
+
 def matched_clips(run: Results, corpus: str) -> pd.DataFrame:
     """The rows of a corpus that the findings on any of its models name."""
 
@@ -71,10 +88,11 @@ def matched_clips(run: Results, corpus: str) -> pd.DataFrame:
 def _decide_set(run: Results, name: str) -> pd.DataFrame:
     if name.startswith("corpus-"):
         return real_findings(run, name.removeprefix("corpus-"))
-    model = name.removeprefix("generated-")
+    has_set_aside = name.startswith(WITH_SET_ASIDE)
+    model = name.removeprefix(WITH_SET_ASIDE if has_set_aside else "generated-")
     corpus = run.models[model]["corpus"]
     real = findings_of(run, f"corpus-{corpus}") if _has_sources(run, corpus) else None
-    return _model_findings(run, model, real)
+    return _model_findings(run.with_set_aside() if has_set_aside else run, model, real)
 
 
 def _has_sources(run: Results, corpus: str) -> bool:
@@ -153,16 +171,28 @@ def _aligned_clips(run: Results, corpus: str, kind: str) -> pd.DataFrame:
 
 
 def _opinion(run: Results, model: str, kind: str) -> Opinion:
-    """What the file of labels says about a pair, by a decision or by the label 0."""
+    """What the file of labels says about a pair, by a decision or by the label 0. A file is no copy of itself, either."""
     sets = f"generated-{model}", f"corpus-{run.models[model]['corpus']}"
     decisions = run.decisions(model)
     wrong = dismissed_pairs(run.settings.get("labels", {}).get("file"))
+    themselves = _matches_with_themselves(run, sets[0])
 
     def opinion(sample: str, source: str) -> dict[str, Any]:
-        is_wrong = bool(wrong) and is_dismissed((sample, source), sets, kind, wrong)
+        is_wrong = (sample, source) in themselves or (bool(wrong) and is_dismissed((sample, source), sets, kind, wrong))
         return {"decision": decisions.get((kind, sample, source), ""), "labelled_wrong": is_wrong}
 
     return opinion
+
+
+def _matches_with_themselves(run: Results, name: str) -> set[tuple[str, str]]:
+    """The pairs of a file among the samples with its own link in the training data, which is its best match."""
+    clips = run.clips(name)
+    linked = clips.loc[clips["provenance"].str.contains(f'"{LINKED}"', regex=False), "clip_id"]
+    if linked.empty:
+        return set()
+    matches = run.parts_once(paths.MATCHES(set=name, kind="content"))
+    best = matches[matches["query"].isin(linked) & (matches["metric"] == GSSCD) & (matches["rank"] == 1)]
+    return set(zip(best["query"], best["reference"]))
 
 
 def with_given_frames(

@@ -17,8 +17,8 @@ from ..._inputs.datasets.items.item import Item, Place
 from ..._inputs.datasets.layouts import LAYOUTS
 from ..._inputs.datasets.reading import wanted_of
 from ..._inputs.datasets.recording import Recording
-from ..._inputs.datasets.sample_provenance import INPUT, LAST_INPUT
-from ..._inputs.video.crops import WHOLE, Box, View, find_view, likeness
+from ..._inputs.datasets.sample_provenance import INPUT, LAST_INPUT, MIN_LIKENESS
+from ..._inputs.video.crops import SAME_VIEW, WHOLE, Box, View, find_view, likeness
 from ..._metrics.continuation import SIDE, beyond_input, shows_input, small
 from ...errors import ClipError, VidmemError
 
@@ -34,6 +34,8 @@ FINER = 3
 """How many times its sampling rate a real video is read at, to find the very frame that the model was given."""
 KEPT_SIDE = 2 * SIDE
 """Most pixels of a side at which frames are held, so that a crop of them is still sharp."""
+MAX_START_DISTANCE = 1.5
+"""A sample starts at a later frame of a video if the first frame is so many times further from it, by 1 - likeness."""
 
 
 class Origin(NamedTuple):
@@ -185,6 +187,29 @@ def conditioned_samples(
         # A sample that only fades from one to the other resembles the truth beyond either of them.
         start.other_end, end.other_end = end.frames[0], start.frames[0]
     return samples
+
+
+def score_beyond_first_frame(video: Recording, real: Recording, matching: int) -> float | None:
+    """The score that a sample would have against a real video if its model had been given the first frame of that, 0..1.
+
+    Args:
+        matching: the frame of the real video that matches the sample best.
+
+    Returns:
+        None if one of the two is an image, or if the sample does not start with that frame.
+    """
+    if min(video.frames, real.frames) < 2:
+        return None
+    (given,), (first,) = (_read(one, 0, 1, fitted=False) for one in (video, real))
+    start = Origin(0, find_view(given, first))
+    if start.view.likeness < MIN_LIKENESS:
+        return None
+    sample = ConditionedSample(video, _read(video, 0, COMPARED + 1, fitted=False), given, 1, (1,), False)
+    # Before a fixed camera, every frame resembles the first one.
+    closest = sample._origin(real, matching - COMPARED, max(COMPARED, matching + 1), matching)
+    if start.view.likeness < SAME_VIEW and 1 - start.view.likeness > MAX_START_DISTANCE * (1 - closest.view.likeness):
+        return None
+    return sample._beyond(real, start)
 
 
 def _with_input(video: Recording, path: str, corpus: Mapping[str, Any], is_backwards: bool) -> ConditionedSample:

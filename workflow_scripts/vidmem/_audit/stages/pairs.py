@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ..._base.clip_shards import ClipShards
+from ..._base.set_aside import without_set_aside
 from ..._base.store import load_table, load_tables, save_table
 from ..._run import paths
 from ..._run.opened import OpenRun
@@ -23,7 +24,9 @@ def choose_pairs(run: OpenRun, clips: str) -> None:
     samples = Queries({"content": listed_features(audit.shard_list("content", clips), "content")}, footage_of(run, clips))
     matches = load_tables(run.each(paths.MATCHES, set=clips, part=audit.sample_shards, kind="content"))
     real = replace(corpus_by_content(run, corpus), sources=sources_of(run, corpus))
-    save_table(run.path(paths.PAIRS, set=clips), step.choose_pairs(samples, matches, real, settings))
+    save_table(
+        run.path(paths.PAIRS, set=clips), step.choose_pairs(samples, without_set_aside(matches, "query"), real, settings)
+    )
 
 
 def list_paired_videos(run: OpenRun, corpus: str) -> None:

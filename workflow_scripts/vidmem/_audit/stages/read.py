@@ -19,7 +19,7 @@ from ..._config.schema import Config
 from ..._inputs.datasets.items.item import Item
 from ..._inputs.datasets.side_rows import is_clip
 from ..._inputs.listing.kept_listing import KeptListing
-from ..._inputs.listing.samples.listing import Made, list_made, stray_files
+from ..._inputs.listing.samples.listing import Made, list_searched, stray_files
 from ..._inputs.listing.samples.reading import with_targets
 from ..._run import paths
 from ..._run.opened import OpenRun
@@ -111,7 +111,7 @@ def _listed_items(run: OpenRun, corpus: str, shard: str) -> Listed:
 
 def _listed_samples(run: OpenRun, model: str) -> list[Made]:
     keys = run.config["models"][model]
-    samples = list(list_made(model, keys))
+    samples = list_searched(model, keys)
     if stray := stray_files(model, keys):
         names = ", ".join(stray[:MAX_NAMED_FILES])
         if len(stray) > MAX_NAMED_FILES:

@@ -7,6 +7,7 @@ from functools import partial
 
 from ..._base.clip_shards import ClipShards
 from ..._base.logs import LOGGER
+from ..._base.set_aside import without_set_aside
 from ..._base.store import load_tables, save_table
 from ..._metrics.registry import KINDS
 from ..._run import paths
@@ -30,6 +31,7 @@ def score_clips(run: OpenRun, clips: str) -> None:
     matches = {kind: load_tables(run.each(paths.MATCHES, set=clips, part=audit.sample_shards, kind=kind)) for kind in KINDS}
     if audit.region_shards:
         matches["regions"] = load_tables(run.each(paths.MATCHED_REGIONS, set=clips, part=audit.region_shards))
+    matches = {kind: without_set_aside(table, "query") for kind, table in matches.items()}
     scores = best_scores(queries, matches.values(), limits)
 
     if pairs := audit.paired_motion(clips):  # another video of its caption must not give a sample a second score

@@ -15,6 +15,7 @@ from ..pipeline.real_items import excerpts_of
 from ..pipeline.records import Corpus, Matches, Queries, Settings
 from ..pipeline.verify import verify, with_rivals_ahead
 from ..sources.table import Sources
+from ..verify.first_frame import with_first_frames
 from ..verify.layout import LayoutMatcher
 from .opening import corpus_by_content, features_of_part, footage_of, settings_for, share_of, sources_of
 from .scans import scans_of
@@ -59,4 +60,7 @@ def _verify_samples(run: OpenRun, clips: str, part: int, real: Corpus, settings:
         matches = replace(matches, segments=load_table(run.path(paths.SEGMENTS, set=clips, part=part)))
     else:
         matches = replace(matches, content=load_table(run.path(paths.MATCHES, set=clips, part=part, kind="content")))
-    return with_rivals_ahead(verify(matches, settings), samples.of)
+    tests = with_rivals_ahead(verify(matches, settings), samples.of)
+    model = run.config["models"][clips.removeprefix("generated-")]
+    are_inputs_known = model["kind"] != "files" or "first_frames" in model
+    return tests if are_inputs_known else with_first_frames(tests, matches.queries.footage, real.footage)

@@ -49,6 +49,7 @@ VERIFICATION_TYPES = {
     "overlaps": "str",
     "same_footage": "str",
     "mismatch": "float64",
+    "only_first_frame": "bool",
 }
 """The columns of the verifier's table.
 
@@ -63,6 +64,7 @@ contested: whether the pixels agree, and the pair fails only because a rival exp
 versions, untested_versions, overlaps: the ids in the match's Versions; '' if they were not sought.
 same_footage: the ids of the items with footage of the match's source, or of a real query's. They are no rivals.
 mismatch: how loose a copy is, from 0 for an exact one to about 1; NaN for any other pair, and for a real item's duplicate.
+only_first_frame: whether a sample with unknown inputs starts with the first frame of the video, and lacks what follows it.
 """
 UNTESTED_ROW = {
     "verified": False,
@@ -78,6 +80,7 @@ UNTESTED_ROW = {
     "overlaps": "",
     "same_footage": "",
     "mismatch": math.nan,
+    "only_first_frame": False,
 }
 """The values of a pair without a finding."""
 

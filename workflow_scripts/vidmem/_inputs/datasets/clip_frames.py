@@ -71,7 +71,7 @@ class Frames:
         tables: dict[str, list[str]] = {}
         for path in clips:
             tables.setdefault(Path(path).parent.name, []).append(path)
-        self.sets = {name: ClipShards(paths) for name, paths in tables.items()}
+        self.sets = {name: ClipShards(paths, with_set_aside=True) for name, paths in tables.items()}
         for name, shards in self.sets.items():
             if shards.is_held:
                 clip_ids = next(shards.each())["clip_id"]

@@ -26,7 +26,7 @@ from ..._upgrade.verdicts import load_verdict
 from ...errors import VidmemError
 from ..datasets.items.item import VIDEO_SUFFIXES, Item, readable
 from ..listing.folders.named_files import matching_paths
-from ..listing.samples.first_frames import checked_folder
+from ..listing.samples.first_frames import NO_FIRST_FRAMES, checked_folder, folder_of_first_frames
 from .data_defaults import PAIRS, VIDEO_FRAMES, AuditData, captions_of, sample_items, training_items
 from .descriptor import changes_scale
 from .first_pass import with_chosen_first_pass
@@ -243,9 +243,10 @@ def labels_section(given: argparse.Namespace, stored: _Keys, file: Path) -> _Key
 def _first_frames(given: argparse.Namespace, stored: _Keys, file: Path) -> _Keys:
     """The key `first_frames` of a model in a configuration file. It holds until another folder is named."""
     if named := getattr(given, "first_frames", None):
-        return {} if named == "none" else {"first_frames": seen_from(file.parent, checked_folder(named))}
-    if kept := stored.get("first_frames"):
-        folder = os.path.normpath(file.parent / kept)
+        return {"first_frames": named if named == NO_FIRST_FRAMES else seen_from(file.parent, checked_folder(named))}
+    kept = stored.get("first_frames")
+    if folder_of_first_frames(stored):
+        folder = os.path.normpath(file.parent / stored["first_frames"])
         print(f"The first frames in {folder} still hold; --first-frames none drops them.", file=sys.stderr)
     return {"first_frames": kept} if kept else {}
 

@@ -197,7 +197,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
         help="real data that no model saw, for the baseline; in any form of --training",
     )
     data.add_argument(
-        "--first-frames", action=_Last, metavar="FOLDER", help="the images that image-to-video samples start from"
+        "--first-frames", action=_Last, metavar="FOLDER", help="the images that image-to-video samples start from, or none"
     )
     _add_sources(data)
     data.add_argument(

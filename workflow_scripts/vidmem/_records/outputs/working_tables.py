@@ -134,6 +134,8 @@ VERIFIED = Layout(
         "contested": "Whether they agree, but a rival training item prevents the verification.",
         "mismatch": "How loose a copy is, from 0 to about 1. It is empty for other pairs, and for the duplicate of a real "
         "item.",
+        "only_first_frame": "Whether a sample whose inputs are not stated starts with the first frame of the video, and lacks "
+        "what follows it.",
         "shared": "Number of training items with the template that explains the pair; otherwise 0.",
         "duplicates": "Ids of the training clips that count as one item with `reference`.",
         "versions, untested_versions, overlaps": "Ids of the [versions and overlaps](methods/versions.md) of `reference`, if "

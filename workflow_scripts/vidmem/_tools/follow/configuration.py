@@ -20,7 +20,7 @@ from ..._config.paths import Origin, resolve_paths
 from ..._config.schema import Config, load_schema
 from ..._inputs.datasets.items.places import files_of
 from ..._inputs.listing.samples.inputs import Inputs
-from ..._inputs.listing.samples.listing import as_source, list_made
+from ..._inputs.listing.samples.listing import as_source, list_searched
 from ..._inputs.listing.trainers.name_parts import ARRAY_SUFFIX
 from ..._inputs.setup.data_defaults import footage_of
 from ..._inputs.setup.descriptor import keep_descriptor, restate_descriptor, settle_networks
@@ -69,7 +69,7 @@ class Configuration:
         return next(iter(self.config["models"].items()))
 
     def samples_in(self, snapshot: Snapshot) -> Samples:
-        """The samples whose files are complete. `config` then fits them. Errors: see list_made and check_sample_names."""
+        """The samples whose files are complete. `config` then fits them. Errors: see list_searched and check_sample_names."""
         samples = self._listed(snapshot)
         kinds = {key: self._kinds.get(key) or kind_of(made) for key, made in samples.items()}
         if samples and set(kinds.values()) != set(self._kinds.values()):
@@ -123,7 +123,7 @@ class Configuration:
         model = model | {"exclude": excluded, "captions": "sidecar"}  # the first prompt may come at any time
         model["training_sizes"] = self._sizes  # and so may the first sheet
         try:
-            listed = list_made(name, model)
+            listed = list_searched(name, model)
         except VidmemError:
             inputs = Inputs(model)
             if any(not inputs.is_input(item.name, item) for item in footage_of(as_source(name, model))):

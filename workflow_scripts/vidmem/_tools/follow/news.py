@@ -11,6 +11,7 @@ from typing import Any, TextIO
 
 from ..._api.results import read_matches, strongest_first
 from ..._audit.growing_audit import Samples
+from ..._base.set_aside import SET_ASIDE
 from ..._base.text import on_one_line, short_name, some
 from ..._metrics.registry import KINDS
 from ..._records.match import Match, score_text
@@ -48,6 +49,7 @@ class News:
 
     def update(self, samples: Samples, verdict: Verdict) -> None:
         """Tell what an update has changed."""
+        samples = {key: made for key, made in samples.items() if not made.item.clip_id.startswith(SET_ASIDE)}
         new = [made.item.clip_id for key, made in samples.items() if key not in self._samples]
         matches = read_matches(paths.TABLE.below(self._root, name="matches"))
         matches = matches[(matches["kind"] == "content") & matches["generated_id"].isin(new)]

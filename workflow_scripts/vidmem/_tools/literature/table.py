@@ -16,6 +16,7 @@ from ..._base.clip_table import REFERENCE_SPLITS
 from ..._base.reasons import REASON_COLUMNS, Code, Reason, joined, reason_columns
 from ..._config.audit import Audit
 from ..._inputs.datasets.sample_provenance import file_of
+from ..._inputs.listing.samples.first_frames import folder_of_first_frames
 from ..._inputs.listing.trainers.checkpoint_files import find_weights
 from ..._inputs.listing.trainers.sample_names import names_setting, read_sample_names
 from ..._metrics.literature import PIXEL_RULES, dataset_similarity
@@ -119,7 +120,7 @@ def _search_of(run: Results, corpus: str, side: Side) -> str:
     differences = {
         "refined": audit.whole,
         "windows": not audit.whole and any(run.clip_shards(one).has_videos for one in sets),
-        "without given frames": model.get("first_frames") or model.get("first_frame"),
+        "without given frames": folder_of_first_frames(model) or model.get("first_frame"),
     }
     return ", ".join(difference for difference, applies in differences.items() if applies) or EXACT
 

@@ -43,6 +43,12 @@ HIDDEN_ARRAYS = "hidden_arrays"
 ASSUMED_PREVIEWS = "assumed_previews"
 NO_PREVIEWS = "images_beside_videos"
 """Marks in Item.read_as. The gate learns from them why two audits read one folder differently."""
+GUESSED = "guessed_roles"
+"""Mark of an entry among the samples that only a guess from its name leaves out; see _base/set_aside.py."""
+LINKED = "linked_from_training"
+"""Mark of such an entry to which the training folder has a link."""
+DOUBTFUL_NAMES = "doubtful_names"
+"""Mark of a training item of which a part of the name says samples or test data."""
 
 
 class Role(StrEnum):
@@ -98,6 +104,8 @@ OTHER_SIDE = Code.REAL_BESIDE_SAMPLES, Code.SAMPLES_BESIDE_REAL, Code.TRAINING_B
 """The codes of entries whose names give them to another side of the audit."""
 BY_MARK = {
     **dict.fromkeys((TEST_ARRAYS, TEST_TABLES), Explanation(Role.HELD_OUT, "named as test data, beside training data")),
+    DOUBTFUL_NAMES: Explanation(Role.TRAINING, "perhaps samples or test data, by their names", "--include or --exclude"),
+    LINKED: _left_out(Role.REAL, Code.REAL_BESIDE_SAMPLES, "training data, through a link in the training folder"),
     HIDDEN_ARRAYS: _BY_CODE[Code.HIDDEN],
     LATENT_SHAPES: _left_out(Role.OTHER_DATA, Code.LATENTS, "latents, by their shape"),
     NAMED_MAPS: _left_out(Role.OTHER_DATA, Code.MAPS, "named as masks, depth or other maps"),

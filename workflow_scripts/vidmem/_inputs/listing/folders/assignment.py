@@ -7,6 +7,8 @@ Special cases:
     * Among samples, a name such as `real`, `gt`, `ref`, `original`, `input`, `control`, `reconstruction`, `nearest` or
       `train` marks real data, if it lies beside a name such as `fake`, `generated`, `pred` or `samples`.
     * `cat_gt` beside `cat` is real data if most prompts have such a twin.
+    * Hidden files among samples, and those with a name that is not plain, are only set aside; see roles/sides.py. So are the
+      files to which the training folder has links.
     * Among training data, an array or a table such as `x_test` or `t10k-images` is held out if it lies beside one such as
       `x_train`. `vidmem duplicates` and `vidmem split` take it for the other set.
     * Among held-out data, `x_train` beside `x_test` is ignored. Among any real data, so is an array `fake` beside `real`.
@@ -23,12 +25,15 @@ from pathlib import Path
 from ...datasets.items.guesses import Guesses
 from ...datasets.items.roles import (
     GIVEN,
+    GUESSED,
     HIDDEN,
     INPUT_IMAGES,
     LEFTOVER,
+    LINKED,
     MASK,
     NAMED_ARRAYS,
     NAMED_FILES,
+    REAL_BESIDE_SAMPLES,
     SAVED_INPUT,
     TEST_TABLES,
     Assigned,
@@ -43,6 +48,8 @@ from .masks import masks_among
 from .previews import previews_among
 from .tree import Tree, is_hidden, matcher
 
+READS_GUESSED = "reads_guessed"
+"""Key of a source of samples: the entries with the mark GUESSED are read. No configuration has it."""
 _USUAL = Assigned()
 
 
@@ -78,14 +85,24 @@ class Roles:
     def assign(self, arrays: Sequence[Entry], columns: Sequence[Entry], leftovers: Collection[Path], guesses: Guesses) -> None:
         """Give every entry its role. `leftovers` are the frames that LeRobot's loader never reads."""
         self._leave_out(map(self._tree.name, leftovers), LEFTOVER)
-        self._leave_out(filter(is_hidden, self._files), HIDDEN)
         if self._source.get("of_samples"):
+            self._leave_out(filter(is_hidden, self._files), HIDDEN, GUESSED)
             self._by_layouts_of_trainers(guesses)
+        else:
+            self._leave_out(filter(is_hidden, self._files), HIDDEN)
         self._by_names(arrays, columns)
         for image, video, role in previews_among(self._tree, self.read_files().values(), guesses):
             self._assigned[self._tree.name(image)] = role
             self.preview_of[video] = image
         self._leave_out(map(self._tree.name, masks_among(self._tree, self.read_files(), guesses)), MASK)
+        if linked := self._source.get("trained_on"):
+            names = (*self._files, *self._logged, *(entry.path for entry in (*arrays, *columns)))
+            read = [name for name in filter(matcher(linked), names) if not (self.of(name).problem or self._tree.included(name))]
+            self._assigned |= dict.fromkeys(read, Assigned(REAL_BESIDE_SAMPLES, (GUESSED, LINKED)))
+        if self._source.get(READS_GUESSED):
+            self._assigned |= {
+                name: role._replace(problem="") for name, role in self._assigned.items() if GUESSED in role.marks
+            }
 
     def _leave_out(self, names: Iterable[str], problem: str, *marks: str) -> None:
         for name in names:
@@ -117,7 +134,7 @@ class Roles:
         sides = sides_of([*arrays, *others.values()], self._source, only_keys="*" in patterns)
         for name, entry in others.items() if of_samples else ():
             if entry in sides and not is_asked_for(name):
-                self._assigned[name] = sides[entry]._replace(marks=(NAMED_FILES,))
+                self._assigned[name] = sides[entry]._replace(marks=(NAMED_FILES, *sides[entry].marks))
         named = {name: sides[array] for name, array in of_arrays.items() if array in sides and not is_asked_for(name)}
         for name in of_arrays if named else ():
             role = named.get(name, _USUAL)

@@ -2,6 +2,8 @@
 
 A name counts only beside its counterpart: `x_test` beside `x_train`, or `real` beside `fake`. Two entries are compared
 by the parts in which their paths differ, so a folder or a file that holds both says nothing. Standard library only.
+
+Only a plain name states a role. A part of a name, as in `lora_real`, or a word as open as `input`, gives a guess.
 """
 
 from __future__ import annotations
@@ -12,7 +14,15 @@ from collections.abc import Callable, Collection, Mapping
 from functools import cached_property, lru_cache
 from typing import Any, NamedTuple
 
-from ...datasets.items.roles import REAL_BESIDE_SAMPLES, SAMPLES_BESIDE_REAL, TEST_ARRAYS, TRAINING_BESIDE_TEST, Assigned
+from ...datasets.items.roles import (
+    DOUBTFUL_NAMES,
+    GUESSED,
+    REAL_BESIDE_SAMPLES,
+    SAMPLES_BESIDE_REAL,
+    TEST_ARRAYS,
+    TRAINING_BESIDE_TEST,
+    Assigned,
+)
 from .vocabulary import (
     ARTICLES,
     DATA,
@@ -37,6 +47,7 @@ _TAG = re.compile(rf"(?:^|(?<=\d))[-_ ]*{_INPUT}(?![a-z])|(?<![a-z]){_INPUT}(?=[
 """A word for real data at an end of a name or beside a number. Between other words it is a part of a prompt."""
 _NUMBER = re.compile(r"(?<![^\W_])(?=[a-f]*\d)[\da-f]{8,}(?![^\W_])|(?<!\.mp)\d+")
 """Numbers and hashes say nothing of a role, so the names that differ only in them are judged once."""
+_ANYTHING = SPLIT | SAMPLES | INPUTS
 
 Parts = tuple[str, ...]
 """The folders of an entry, its file, and the levels of its key."""
@@ -197,21 +208,33 @@ def _telling_part(parts: Parts, about: Says) -> Name:
 
 
 def _roles(neighbours: _Neighbours, source: Mapping[str, Any]) -> dict[Parts, Assigned]:
-    anything = SPLIT | SAMPLES | INPUTS
     if source.get("of_samples"):
-        real = neighbours.find(INPUTS | SPLIT, anything, _is_real_beside_samples)
-        real |= neighbours.twins(real)
-        real -= neighbours.find(Says.CONDITION, anything, _is_conditional_beside_other)
-        if any(_telling_part(parts, anything).says == Says.TRAINING for parts in real):
-            tests = neighbours.find(SPLIT, SPLIT, _is_test_beside_training)
-            real |= {parts for parts in tests if _telling_part(parts, anything).says == Says.TEST}
-        return dict.fromkeys(real, Assigned(REAL_BESIDE_SAMPLES))
+        return _roles_among_samples(neighbours)
+    generated = neighbours.find(SAMPLES, _ANYTHING, _is_generated_beside_real)
     if source["split"] == "heldout":
         training = neighbours.find(SPLIT, SPLIT, lambda own, other, together: _is_test_beside_training(other, own, together))
-        roles = dict.fromkeys(training, Assigned(TRAINING_BESIDE_TEST))
-    else:
-        roles = dict.fromkeys(neighbours.find(SPLIT, SPLIT, _is_test_beside_training), Assigned("", (TEST_ARRAYS,), "heldout"))
-    return roles | dict.fromkeys(neighbours.find(SAMPLES, anything, _is_generated_beside_real), Assigned(SAMPLES_BESIDE_REAL))
+        return dict.fromkeys(training, Assigned(TRAINING_BESIDE_TEST)) | dict.fromkeys(generated, Assigned(SAMPLES_BESIDE_REAL))
+    tests = neighbours.find(SPLIT, SPLIT, _is_test_beside_training)
+    roles = dict.fromkeys(tests | generated, Assigned("", (DOUBTFUL_NAMES,)))
+    if tests:
+        plain = neighbours.find(SPLIT, SPLIT, _is_plainly_test)
+        roles |= dict.fromkeys(plain, Assigned("", (TEST_ARRAYS,), "heldout"))
+    plain = {parts for parts in generated if not _telling_part(parts, _ANYTHING).other_words}
+    return roles | dict.fromkeys(plain, Assigned(SAMPLES_BESIDE_REAL))
+
+
+def _roles_among_samples(neighbours: _Neighbours) -> dict[Parts, Assigned]:
+    def with_tests(real: set[Parts]) -> set[Parts]:
+        if not any(_telling_part(parts, _ANYTHING).says == Says.TRAINING for parts in real):
+            return real
+        tests = neighbours.find(SPLIT, SPLIT, _is_test_beside_training)
+        return real | {parts for parts in tests if _telling_part(parts, _ANYTHING).says == Says.TEST}
+
+    real = neighbours.find(INPUTS | SPLIT, _ANYTHING, _is_real_beside_samples)
+    real |= neighbours.twins(real)
+    real = with_tests(real - neighbours.find(Says.CONDITION, _ANYTHING, _is_conditional_beside_other))
+    plain = with_tests(neighbours.find(INPUTS | SPLIT, _ANYTHING, _is_plainly_real)) if real else set()
+    return {parts: Assigned(REAL_BESIDE_SAMPLES, () if parts in plain else (GUESSED,)) for parts in real}
 
 
 def _are_alike(own: Name, other: Name) -> bool:
@@ -221,6 +244,19 @@ def _are_alike(own: Name, other: Name) -> bool:
 
 def _is_test_beside_training(own: Name, other: Name, in_one_file: bool) -> bool:
     return own.says & SPLIT == Says.TEST and Says.TRAINING in other.says and (in_one_file or _are_alike(own, other))
+
+
+def _is_plainly_test(own: Name, other: Name, in_one_file: bool) -> bool:
+    """`cats_test` is the counterpart of `cats_train`. Beside `train`, `blood_test` may be training data."""
+    return own.other_words <= other.other_words and _is_test_beside_training(own, other, in_one_file)
+
+
+def _is_plainly_real(own: Name, other: Name, in_one_file: bool) -> bool:
+    """Whether a whole name says real data, and that of its neighbour says what the model made."""
+    is_split = bool(own.says & SPLIT) and (own.says == Says.TRAINING or bool(own.data_words & {"x", "data"}))
+    says_real = is_split or bool(own.says & (Says.REAL | Says.NEIGHBOUR | Says.RECONSTRUCTION))
+    has_counterpart = bool(other.says & (SAMPLES | Says.RECONSTRUCTION | Says.TEST))
+    return says_real and not own.other_words and has_counterpart and _is_real_beside_samples(own, other, in_one_file)
 
 
 def _is_generated_beside_real(own: Name, other: Name, in_one_file: bool) -> bool:

@@ -5,7 +5,7 @@ This module uses the standard library only, until a sample has to be matched by 
 Special cases:
     * A sample's first frame may show its input cropped or stretched.
     * An image counts as a sample's last frame if that frame shows it, unless some sample starts from the image.
-    * Later runs of the audit keep `--first-frames` until you give `--first-frames none`.
+    * Later runs of the audit keep `--first-frames` until you give another folder, or `none`.
 """
 
 from __future__ import annotations
@@ -33,6 +33,8 @@ if TYPE_CHECKING:
     import numpy as np
 
 OPTION = "--first-frames (first_frames)"
+NO_FIRST_FRAMES = "none"
+"""In place of a folder, it states that the model was given no frames."""
 SHORTLIST = 8
 """Images in which every crop is tried for a sample. Thumbnails choose them."""
 THUMBNAIL_SPANS = ((0.0, 1.0), (0.125, 0.875), (0.22, 0.78), (0.34, 0.66), (0.0, 0.7), (0.3, 1.0))
@@ -44,6 +46,12 @@ KEPT_SIDE = 96
 
 class NoSampleFitsError(VidmemError):
     """No sample starts from an image of the folder. While a training runs, such a sample may still come."""
+
+
+def folder_of_first_frames(model: Mapping[str, Any]) -> str:
+    """The folder that the key `first_frames` of a model names; '' if it names none."""
+    folder = model.get("first_frames", NO_FIRST_FRAMES)
+    return "" if folder == NO_FIRST_FRAMES else folder
 
 
 def checked_folder(folder: object) -> str:

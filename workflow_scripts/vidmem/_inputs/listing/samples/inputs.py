@@ -41,7 +41,7 @@ from ..folders.job_images import images_named_as_videos, images_of_jobs, starts_
 from ..folders.named_files import walk_source
 from ..folders.tree import is_hidden, matcher
 from ..trainers.saved_inputs import saved_first_frames
-from .first_frames import OPTION, FirstFrames
+from .first_frames import OPTION, FirstFrames, folder_of_first_frames
 
 SAMPLE_COLUMN = f"file_name|video_file_name|video|video_path|video_file|path|filename|file|output|output_path|{FILES}"
 """Names of the column of the samples. Those of videos come first, because a column `image` beside them has the inputs."""
@@ -98,7 +98,7 @@ class _Row(NamedTuple):
 def may_have_inputs(model: Mapping[str, Any]) -> bool:
     """Whether samples of a model of kind 'files' may have inputs. No sample is opened."""
     try:
-        if "first_frames" in model or os.path.isfile(model["path"]):
+        if folder_of_first_frames(model) or os.path.isfile(model["path"]):
             return True
         files = _visible_files(model)
         return any(_metadata_rows(files)) or bool(images_named_as_videos(files) or saved_first_frames(files))
@@ -115,7 +115,7 @@ class Inputs:
 
     def __init__(self, model: Mapping[str, Any]) -> None:
         self._model = model
-        self._first_frames = FirstFrames(model) if "first_frames" in model else None
+        self._first_frames = FirstFrames(model) if folder_of_first_frames(model) else None
         visible = _visible_files(model)
         rows = list(_metadata_rows(visible))
         is_included = matcher(pattern for pattern in model.get("include", ()) if pattern != "*")

@@ -20,6 +20,7 @@ from ...._base.lists.caption_text import checked_text, no_caption
 from ...._base.lists.list_cells import DigitsLeftOut, not_negative, whole_number
 from ...._base.lists.list_faults import Faults, each_made
 from ...._base.reasons import code_of, joined, reworded
+from ...._base.set_aside import SET_ASIDE
 from ...._base.where import InFile
 from ....errors import VidmemError
 from ...datasets.items.item import (
@@ -32,16 +33,17 @@ from ...datasets.items.item import (
     readable,
 )
 from ...datasets.items.places import array_name
-from ...datasets.items.roles import GIVEN, SECOND_FORM, SIDE_FILES
+from ...datasets.items.roles import GIVEN, GUESSED, SECOND_FORM, SIDE_FILES
 from ...datasets.sample_provenance import INPUT, LAST_INPUT, UNSPLIT_SHEETS
 from ..corpus import LISTED_FILES
+from ..folders.assignment import READS_GUESSED
 from ..folders.tiff_pages import as_pages
 from ..folders.tree import is_hidden, is_packed, matcher
 from ..list_root import OTHER_ROOT, PATH, root_of_list
 from ..own_layouts import list_folder
 from ..stored_samples import has_stored_samples, stored_samples
 from .comparisons import generated_panels
-from .first_frames import OPTION, NoSampleFitsError
+from .first_frames import OPTION, NoSampleFitsError, folder_of_first_frames
 from .inputs import LAST_FRAMES, Inputs, last_inputs_of_list
 from .second_forms import SECOND_FORMS, second_forms
 from .tiles import Tile, tiles_of
@@ -122,6 +124,17 @@ def list_made(name: str, model: dict) -> list[Made]:
     return _counted_once(_with_inputs(made, inputs, model), model)
 
 
+def list_searched(name: str, model: dict) -> list[Made]:
+    """The clips of list_made, and then the files that are set aside; see _base/set_aside.py. It raises as list_made does."""
+    made = list_made(name, model)
+    if not is_folder(model) or not any(GUESSED in item.read_as for _, item in _folder_items(name, model)):
+        return made
+    # A listing of its own, so that these files have no part in the guesses about the samples.
+    files = {one.whole_file for one in made}
+    further = [one for one in list_made(name, model | {READS_GUESSED: True}) if one.whole_file not in files]
+    return made + [replace(one, item=replace(one.item, clip_id=SET_ASIDE + one.item.clip_id)) for one in further]
+
+
 def _with_tiles(name: str, model: dict, inputs: Inputs) -> list[Made]:
     """The numbered clips of a model, with a clip for each tile."""
     rows = _folder_rows(name, model, inputs) if is_folder(model) else _list_rows(Path(model["path"]), model.get("exclude", ()))
@@ -176,7 +189,7 @@ def _with_inputs(made: list[Made], inputs: Inputs, model: Mapping[str, Any]) -> 
         if path
     }
     made = _with_last_inputs([completed.get(one.item.clip_id, one) for one in made], inputs)
-    if "first_frames" in model and asked and not any(one.inputs for one in made):
+    if folder_of_first_frames(model) and asked and not any(one.inputs for one in made):
         expected = f"samples that start from the images in {model['first_frames']}"
         hint = "name each image as its sample, or name it in the column input of metadata.csv"
         raise NoSampleFitsError(expected, f"none in {model['path']}", OPTION, hint)
@@ -354,7 +367,7 @@ def digest_made(name: str, model: dict) -> str:
     Args:
         name: name of the model; model: its keys in the configuration.
     """
-    digest, made = hashlib.sha256(), list_made(name, model)
+    digest, made = hashlib.sha256(), list_searched(name, model)
     for one in made:
         text = f"{one.item} {one.file} {one.prompt_id} {one.target} {one.seed} {one.noted}\n"
         if UNSPLIT_SHEETS in one.item.read_as:  # the answer depends on this mark, and the text of an item has none
