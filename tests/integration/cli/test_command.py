@@ -169,7 +169,7 @@ def test_other_inconclusive_answers_fail_only_the_option_that_asks(status_of, ru
     ],
 )
 def test_a_search_for_duplicates_fails_on_unexamined_footage(tmp_path, monkeypatch, option, items, pairs, expected):
-    answer = {"n_items": 4, "n_against": 2, "n_duplicates": 0, "n_leaks": 0, "leaks": []}
+    answer = {"n_items": 4, "n_against": 2, "n_duplicates": 0, "n_leaks": 0, "leaks": [], "conflicts": []}
     answer |= {"not_compared": items, "pairs_not_compared": pairs}
     monkeypatch.chdir(fill(tmp_path, {"a.yaml": b"run: x", "results/x/duplicates.json": json.dumps(answer).encode()}))
     monkeypatch.setattr("vidmem._cli.command.run_snakemake", lambda *_, **__: 0)

@@ -158,8 +158,9 @@ def _run(given: Namespace) -> int:
     if given.command in BEFORE_TRAINING:
         file = paths.SPLIT if given.command == "split" else paths.DUPLICATES
         answer = json.loads(file.below(_results_of(call), ending="json").read_text(encoding="utf-8"))
-        has_copies = answer["leaks"] or any(answer.get("duplicates", answer)[key] for key in ("n_duplicates", "n_leaks"))
-        is_unread = _has_unexamined_footage(answer.get("duplicates", answer))
+        search = answer.get("duplicates", answer)
+        has_copies = answer["leaks"] or any(search[key] for key in ("n_duplicates", "n_leaks", "conflicts"))
+        is_unread = _has_unexamined_footage(search)
         may_leak = bool(answer["leaks"]) or is_unread
         return _end(given, answer, has_copies or is_unread) or COPIES_FOUND * (given.fail_on_leaks and may_leak)
     root = _results_of(call)
