@@ -13,6 +13,7 @@ from collections.abc import Iterator, Mapping
 from typing import Literal
 
 from ..._audit.decide.answers import REPLAYS
+from ..._audit.decide.rules import rests_on_guess
 from ..._metrics.registry import KINDS, REGIONS
 from ..._records.values import Kind
 from ..._records.verdict import ModelVerdict, Verdict
@@ -57,7 +58,7 @@ def _why_undecided(model: ModelVerdict) -> list[str]:
     if why := why_no_threshold(model["content"]["definition"]):
         reasons.append(f"only verified copies count, because {why}")
     answers = (model[kind] for kind in (*KINDS, REGIONS) if kind in model)
-    if guessed := next((found for found in answers if found.get("rule") == "rests_on_guess"), None):
+    if guessed := next((found for found in answers if found.get("rule") == rests_on_guess.__name__), None):
         reasons.append(f"{guessed['reason']}. {guessed['remedy'].removesuffix('.')}")
     return reasons
 
