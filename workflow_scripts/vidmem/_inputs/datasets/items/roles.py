@@ -22,6 +22,7 @@ STORED_TWICE = Reason(Code.STORED_TWICE, "stored twice")
 SECOND_FORM = Reason(Code.SECOND_FORM, "a second form of")
 SAVED_INPUT = Reason(Code.SAVED_INPUT, "an input that a trainer saved beside its samples")
 GIVEN = Reason(Code.GIVEN, "the input of a sample")
+REFERENCE = Reason(Code.REFERENCE, "a reference that the model is given")
 _OTHER_SIDE = "an array of another side"
 REAL_BESIDE_SAMPLES = Reason(Code.REAL_BESIDE_SAMPLES, f"{_OTHER_SIDE}: real images beside samples")
 SAMPLES_BESIDE_REAL = Reason(Code.SAMPLES_BESIDE_REAL, f"{_OTHER_SIDE}: samples beside real images")
@@ -87,6 +88,7 @@ _LEFT_OUT = (
     _left_out(Role.REAL, Code.REAL_BESIDE_SAMPLES, "named as real data"),
     _left_out(Role.REAL, Code.SAVED_INPUT, "saved by a trainer as its input"),
     _left_out(Role.GIVEN, Code.GIVEN, "the input of a sample"),
+    _left_out(Role.GIVEN, Code.REFERENCE, "a reference that a list names"),
     _left_out(Role.SECOND_FORM, Code.PREVIEW, "a frame of the video of the same name", is_named=False),
     _left_out(Role.SECOND_FORM, Code.STORED_TWICE, "the same pixels as other items", is_named=False),
     _left_out(Role.SECOND_FORM, Code.SECOND_FORM, "another sample again: in a grid, rescaled, interpolated or in part"),

@@ -19,6 +19,7 @@ Special cases:
 
 from __future__ import annotations
 
+import os
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from pathlib import Path
 
@@ -34,6 +35,7 @@ from ...datasets.items.roles import (
     NAMED_ARRAYS,
     NAMED_FILES,
     REAL_BESIDE_SAMPLES,
+    REFERENCE,
     SAVED_INPUT,
     TEST_TABLES,
     Assigned,
@@ -46,6 +48,7 @@ from ..trainers.saved_inputs import FREELY_NAMED, is_training_batch, saved_first
 from .job_images import images_of_jobs
 from .masks import masks_among
 from .previews import previews_among
+from .references import REFERENCES, given_in_training
 from .tree import Tree, is_hidden, matcher
 
 READS_GUESSED = "reads_guessed"
@@ -85,6 +88,8 @@ class Roles:
     def assign(self, arrays: Sequence[Entry], columns: Sequence[Entry], leftovers: Collection[Path], guesses: Guesses) -> None:
         """Give every entry its role. `leftovers` are the frames that LeRobot's loader never reads."""
         self._leave_out(map(self._tree.name, leftovers), LEFTOVER)
+        if given := given_in_training(self._source.get(REFERENCES, {})):
+            self._leave_out((name for name, path in self._files.items() if os.path.realpath(path) in given), REFERENCE)
         if self._source.get("of_samples"):
             self._leave_out(filter(is_hidden, self._files), HIDDEN, GUESSED)
             self._by_layouts_of_trainers(guesses)

@@ -33,7 +33,7 @@ from ...datasets.items.item import (
     readable,
 )
 from ...datasets.items.places import array_name
-from ...datasets.items.roles import GIVEN, GUESSED, SECOND_FORM, SIDE_FILES
+from ...datasets.items.roles import GIVEN, GUESSED, REFERENCE, SECOND_FORM, SIDE_FILES
 from ...datasets.sample_provenance import INPUT, LAST_INPUT, UNSPLIT_SHEETS
 from ..corpus import LISTED_FILES
 from ..folders.assignment import READS_GUESSED
@@ -44,6 +44,7 @@ from ..own_layouts import list_folder
 from ..stored_samples import has_stored_samples, stored_samples
 from .comparisons import generated_panels
 from .first_frames import OPTION, NoSampleFitsError, folder_of_first_frames
+from .given_references import panels_by_references, repeating_references
 from .inputs import LAST_FRAMES, Inputs, last_inputs_of_list
 from .second_forms import SECOND_FORMS, second_forms
 from .tiles import Tile, tiles_of
@@ -121,7 +122,20 @@ def list_made(name: str, model: dict) -> list[Made]:
         got = f"none, but {len(stray):,} other files such as {stray[0]}" if stray else "none"
         hint = f"clips end in {' '.join(sorted(VIDEO_SUFFIXES | IMAGE_SUFFIXES))}" if stray else "put the samples there"
         raise VidmemError("at least one sample", got, model["path"], hint)
-    return _counted_once(_with_inputs(made, inputs, model), model)
+    made = _with_inputs(made, inputs, model)
+    given = _given_references(made, model)
+    if all(one.file in given for one in made):  # a followed folder may get its samples later
+        problem = f"it only repeats {REFERENCE}"
+        return [replace(one, item=replace(one.item, problem=problem, status="failed")) for one in made]
+    return _counted_once([one for one in made if one.file not in given], model)
+
+
+def _given_references(made: Sequence[Made], model: dict) -> set[str]:
+    """The files of the clips that only repeat a reference. A whole sample with an input is judged by what it adds to that."""
+    is_included = matcher(pattern for pattern in model.get("include", ()) if pattern != "*")  # '*' is of a list of files
+    asked = (one for one in made if not one.item.problem and (one.item.crop or not one.inputs))
+    samples = ((one.file, one.item) for one in asked if not is_included(array_name(one.whole_file)))
+    return set(repeating_references(samples, model))
 
 
 def list_searched(name: str, model: dict) -> list[Made]:
@@ -152,6 +166,8 @@ def _with_tiles(name: str, model: dict, inputs: Inputs) -> list[Made]:
     places = {one.file: one.item.place for one in made if not one.item.problem and not unsplit(one.file)}
     tiles = generated_panels(places, model)
     tiles |= tiles_of({file: place for file, place in places.items() if place not in tiles}, model)
+    whole = (place for place in places.values() if not any(tile.crop for tile in tiles.get(place, ())))
+    tiles |= panels_by_references(whole, model)
     return [part for one in made for part in _split(one, tiles.get(one.item.place), samples)]
 
 
@@ -256,9 +272,11 @@ def left_out_items(name: str, model: dict) -> list[Item]:
         replace(item, problem=GIVEN) if inputs.is_input(place, item) else item for place, item in _folder_items(name, model)
     )
     made = _with_tiles(name, model, inputs)
-    originals = _originals(made, model)
+    given = _given_references(_with_inputs(made, inputs, model), model)
+    references = [replace(one.item, name=one.file, problem=REFERENCE) for one in made if one.file in given]
+    originals = _originals([one for one in made if one.file not in given], model)
     repeats = (replace(one.item, name=one.file) for one in made if one.file in originals)
-    return [item for item in items if item.problem] + [
+    return [item for item in (*items, *references) if item.problem] + [
         replace(item, problem=reworded(SECOND_FORM, f"{SECOND_FORM} {originals[item.name]}")) for item in repeats
     ]
 
