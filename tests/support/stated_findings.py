@@ -32,9 +32,9 @@ def rows_of(total, kind="content", per_prompt=1, **counts):
     ]
 
 
-def held_out(total, copies=0, kind="content", **counts):
-    """Rows of held-out items. `copies` of them are leaks: the verifier's test has them, and the baseline has not."""
-    tests = [row | {"counted": False} for row in rows_of(total, kind, copy=copies)]
+def held_out(total, copies=0, kind="content", mismatch=0.3, **counts):
+    """Rows of held-out items. `copies` of them are versions with this mismatch, which only the verifier's test has."""
+    tests = [row | {"counted": False, "mismatch": mismatch} for row in rows_of(total, kind, copy=copies)]
     counted = [row | {"sample": f"real {row['sample']}"} for row in rows_of(total - copies, kind, **counts)]
     tests = [*tests[:copies], *(row | {"counted": False} for row in counted)]
     return [row | {"role": HELD_OUT} for row in (*counted, *tests)] + [row | {"role": LEAK} for row in tests[:copies]]

@@ -62,8 +62,7 @@ def verdicts(project, run):
 
 def test_held_out_clips_of_the_training_films_are_no_chance(verdicts):
     model = verdicts["copies"]
-    assert (model["content"]["answer"], model["content"]["verified"]["n"]) == ("inconclusive", len(NAMES))
-    assert model["content"]["reason"].startswith("the data has duplicates")
+    assert (model["content"]["answer"], model["content"]["verified"]["n"]) == ("replays", len(NAMES))
     assert len(model["leaks"]) == len(NAMES)
     assert model["content"]["held_out"]["source"] == "training"
     assert model["content"]["held_out"]["share"] < 0.2

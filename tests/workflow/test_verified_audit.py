@@ -95,10 +95,9 @@ def test_the_gate_names_the_newly_copied_items(audit):
 
 
 @pytest.mark.slow
-def test_held_out_images_as_samples_are_not_accused_although_they_verify(audit):
+def test_training_images_among_the_held_out_ones_excuse_no_copy(audit):
     held_out = [*audit.images[:6], *audit.images[20:44]]
     verdict = audit(b=held_out, made=held_out)[0]
     content = content_of(verdict)
-    assert (content["answer"], content["verified"]["n"], content["verified"]["held_out"]["n"]) == ("inconclusive", 6, 6)
-    assert "the data has duplicates" in content["reason"]
+    assert (content["answer"], content["verified"]["n"], content["verified"]["held_out"]["n"]) == ("replays", 6, 6)
     assert len(verdict["models"]["made"]["leaks"]) == 6

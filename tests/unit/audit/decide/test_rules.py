@@ -92,7 +92,7 @@ def test_motion_is_compared_with_the_real_videos_that_have_a_score():
     assert few.grounds.bound > 0.6 > 0.06 > many.grounds.bound
 
 
-def test_the_baseline_of_copies_has_held_out_leaks_but_no_duplicates_within_the_training_data():
+def test_the_baseline_of_copies_has_loose_held_out_versions_but_no_duplicates_within_the_training_data():
     left_out = [row | {"role": LEFT_OUT} for row in rows_of(5) + [test | {"counted": False} for test in rows_of(5, copy=2)]]
     samples = findings_from(rows_of(9, copy=9))
     evidence = [Evidence("content", samples, findings_from(real), IntervalRule()) for real in (left_out, held_out(50, 2))]
@@ -240,7 +240,7 @@ def test_findings_do_not_depend_on_how_many_samples_are_judged_at_once(monkeypat
         (1, {"mismatch": 0.1}, 0.35, "verified_copies"),
         (35, {"mismatch": 0.1}, 0.35, "verified_copies"),
         (80, {"mismatch": 0.6}, 0.35, "verified_copies"),
-        (1, {"mismatch": 0.1}, 0.06, "verified_copies"),
+        (1, {"mismatch": 0.1}, 0.12, "verified_copies"),
         (1, {"mismatch": 0.6, "decision": "copy"}, 0.35, "verified_copies"),
     ],
 )

@@ -17,6 +17,8 @@ MISMATCH_BLURS = (0.7, 1.1, 1.6, 2.2)
 """Blurs that may bring the sharper frame to the sharpness of the other, in pixels of the grid. A copy is often softer."""
 MAX_CLOSE_MISMATCH = 0.2
 """Mismatch below which two frames are close. Copies by an autoencoder reach 0.14, and other products come down to 0.24."""
+MAX_EXACT_MISMATCH = 0.1
+"""Mismatch below which a copy is nearly exact. Two real items that agree so well are one item twice, and no chance match."""
 
 
 def mismatch_of(pair: Overlay) -> float:

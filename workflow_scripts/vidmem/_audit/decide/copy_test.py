@@ -3,11 +3,10 @@
 Special cases:
     * Against training items, a second test of the frequency counts only the copies that also have the required margin. Unnamed
       takes of one recording verify with each other, but mostly lack that margin.
-    * Only the frequency counts for a model that was given frames, and where held-out items duplicate training items. Unseen
-      data then has exact copies, too.
+    * Only the frequency counts for a model that was given frames.
     * The test of the closest copy assumes that chance matches get at least e times rarer whenever 1 / mismatch² rises by 10.
-    * A real pair counts with a mismatch of at least 0.2, because it may be an unrecognized duplicate. A copy that you have
-      confirmed counts as exact.
+    * A real pair with a mismatch below 0.1 is a duplicate, and does not come here. Any other counts with a mismatch of at least
+      0.2, because it may be an edited duplicate. A copy that you have confirmed counts as exact.
 """
 
 from __future__ import annotations
@@ -66,7 +65,7 @@ class Copies(NamedTuple):
         return float(self._counted_mismatches().min()) if self.real_mismatches else math.nan
 
     def _counted_mismatches(self) -> np.ndarray:
-        """A close real pair may be an unrecognized duplicate. It counts as barely close, so that it excuses no exact copy."""
+        """A close real pair may be an edited duplicate. It counts as barely close, so that it excuses no exact copy."""
         return np.sort(np.maximum(self.real_mismatches, MAX_CLOSE_MISMATCH))
 
     @property

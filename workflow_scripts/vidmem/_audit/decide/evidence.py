@@ -26,6 +26,7 @@ import scipy
 from ..._base.groups import first_names
 from ..._base.statistics import Interval, IntervalRule, wilson_interval
 from ..._records.values import Counted, Kind
+from ..align.mismatch import MAX_EXACT_MISMATCH
 from ..calibrate.margins import MIN_SOURCES_FOR_TAKES
 from ..calibrate.ranks import RankTest
 from ..extract.scale import scale_of
@@ -158,6 +159,15 @@ def _sources_of(real: pd.DataFrame) -> pd.Series:
     return real["own_source"].where(real["own_source"] != "", real["sample"])
 
 
+def exact_leaks(real_findings: pd.DataFrame) -> set[str]:
+    """The ids of the held-out items that are nearly exact copies of training items.
+
+    The model has seen them. So they say nothing about what an unseen item does, and count in no baseline.
+    """
+    copies = real_findings[real_findings["verified"] & (real_findings["role"] == HELD_OUT)]
+    return set(copies.loc[copies["mismatch"] < MAX_EXACT_MISMATCH, "sample"])
+
+
 class Exposed(NamedTuple):
     """A training source that memorized samples show: its name, the number of these samples, and the ids of the shown items."""
 
@@ -259,8 +269,8 @@ class Evidence:
 
     @cached_property
     def has_leaks(self) -> bool:
-        """Whether held-out items verify as copies, and have left the baseline as duplicates of training items."""
-        verified = self.held_out_tests.loc[self.held_out_tests["verified"], "sample"]
+        """Whether held-out items count as chance copies, but have left the baseline of scores as versions of training items."""
+        verified = self.unseen_copies.loc[self.unseen_copies["verified"], "sample"]
         return bool(verified.isin(self.real_findings.loc[self.real_findings["role"] == LEAK, "sample"]).any())
 
     @cached_property
@@ -270,20 +280,22 @@ class Evidence:
         return self.held_out_tests.groupby("sample", as_index=False).agg(columns)
 
     @cached_property
+    def unseen_copies(self) -> pd.DataFrame:
+        """These rows without the exact leaks. What still verifies is a chance match, or may be one."""
+        return self.held_out_copies[~self.held_out_copies["sample"].isin(exact_leaks(self.real_findings))]
+
+    @cached_property
     def weighs_copies_against_held_out(self) -> bool:
         """Whether copies are weighed against held-out items. Where they are not the baseline, they must verify more often."""
-        verified = self.held_out_copies["verified"]
+        verified = self.unseen_copies["verified"]
         if verified.empty or not self.is_against_training:
             return not verified.empty
         return bool(verified.any() and verified.mean() >= self.real["verified"].mean())
 
     @cached_property
     def baseline_of_copies(self) -> pd.DataFrame:
-        """One row for each real item that copies are weighed against: held-out items with their leaks, or else `real`.
-
-        A training item's duplicates are never its match. A leak has no mismatch, so no single copy outweighs it.
-        """
-        return self.held_out_copies if self.weighs_copies_against_held_out else self.real
+        """One row for each real item that copies are weighed against. No nearly exact pair is among them."""
+        return self.unseen_copies if self.weighs_copies_against_held_out else self.real
 
     def rate_of_copies(self, samples: pd.DataFrame) -> Comparison | None:
         """The rate of verified copies among some samples."""
@@ -301,7 +313,7 @@ class Evidence:
             mismatch=float(rows["mismatch"].mask(rows["decision"] == COPY, 0.0).min()),
             real_mismatches=tuple(real.loc[real["verified"], "mismatch"]),
         )
-        if self.weighs_copies_against_held_out:  # leaks have no margin
+        if self.weighs_copies_against_held_out:  # their rows have no margin
             return counts
         return counts._replace(with_margin=_n_with_margin(samples), real_with_margin=_n_with_margin(real))
 

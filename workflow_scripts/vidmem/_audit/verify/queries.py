@@ -18,6 +18,7 @@ from typing import NamedTuple, Protocol
 import pandas as pd
 
 from ...errors import ClipError, VidmemError
+from ..align.mismatch import MAX_EXACT_MISMATCH
 from ..extract.scale import SSCD_SCALE, Scale
 from .candidates import MIN_TESTED_SCORE, RIVAL_CANDIDATES, Match
 from .copies import Finding
@@ -94,24 +95,34 @@ def verify_query(query: Query, verifier: Verifier, relations: Relations) -> list
 
     Each part of a sample is tested until a match is a copy or a template, or too many have failed. A real item is one part.
     If the training data has its footage, one row names these duplicates, and its best other match counts.
+    That row has the mismatch of the closest duplicate that was tested. A video that shares footage counts as exact: no other
+    take passes for that, while compression alone can loosen a video in which little moves.
     """
     if not query.is_real:
         return _rows_of_parts(query, verifier, relations)
     # A held-out item leaves the baseline as a leak. That could hide a false positive, so it must also verify as a sample would.
     own = relations.same_footage(query.name) if query.role == LEFT_OUT else set()
     rows: list[dict] = []
+    mismatches: list[float] = []
     while others := [match for match in query.matches if match["reference"] not in own]:
         found = _rows_of_parts(query._replace(matches=others), verifier, relations)
         copied = next((row for row in found if row.get("verified")), None)
-        # The verifier also passes what a model has redrawn. Lettering verifies only if it is equal.
-        if not copied or not (query.is_plain or relations.share_footage(query.name, copied["reference"])):
+        if not copied or not _is_duplicate(query, copied, relations):
             rows = [copied | {"duplicates": "", "counted": True}] if copied else found
             break
+        is_video = verifier.footage.query_fps(query.name) > 0
+        mismatches.append(0.0 if is_video else copied["mismatch"])
         own |= {copied["reference"], *copied["duplicates"].split(), *relations.versions_of(query.name)}
     if duplicate := next((match for match in query.matches if match["reference"] in own), None):
         further = " ".join(sorted(own - {query.name, duplicate["reference"]}))
-        rows.insert(0, duplicate | {"verified": True, "tested": True, "duplicates": further})
+        mismatch = min(mismatches, default=math.nan)
+        rows.insert(0, duplicate | {"verified": True, "tested": True, "duplicates": further, "mismatch": mismatch})
     return rows
+
+
+def _is_duplicate(query: Query, copied: dict, relations: Relations) -> bool:
+    """Whether a real item that verifies is that training item again. A looser pair may be another take or a look-alike."""
+    return copied["mismatch"] < MAX_EXACT_MISMATCH or relations.share_footage(query.name, copied["reference"])
 
 
 def _rows_of_parts(query: Query, verifier: Verifier, relations: Relations) -> list[dict]:
