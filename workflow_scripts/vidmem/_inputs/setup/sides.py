@@ -8,7 +8,8 @@ Special cases:
       folders that contains it, after links are resolved. The run adds it to `exclude` of the other side, and says so. If a
       side has no file left, the run stops.
     * A file that the training folder reaches through a link of its own is training data, even if it lies in the held-out
-      folder. Trainers follow links, so the model has seen it.
+      folder or among the samples. Trainers follow links, so the model has seen it. Among the samples it is set aside, because
+      it may itself copy another training file. If links reach all samples, these count as lying inside the training folder.
     * An identical file at another path is compared as usual, and is reported as a copy.
     * `vidmem duplicates` and `vidmem split` leave out only a set that lies inside the other. A file that both sets reach
       through a link is a leak.
@@ -24,7 +25,7 @@ from __future__ import annotations
 import glob
 import os
 from collections import Counter, defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from functools import cache, cached_property
 from pathlib import Path, PurePosixPath
@@ -41,6 +42,7 @@ from ..listing.folders.references import REFERENCES
 from ..listing.folders.sequences import EVERY_FRAME
 from ..listing.folders.tree import is_packed, matcher
 from ..listing.list_root import PATH, root_of_list
+from ..listing.samples.first_frames import NO_FIRST_FRAMES, folder_of_first_frames
 from ..listing.samples.listing import as_source, is_folder
 from ..listing.stored_samples import has_stored_samples, stored_format
 from ..listing.trainers.name_parts import FOOTAGE_SUFFIXES
@@ -73,7 +75,7 @@ def paths_of(config: Config) -> list[str]:
     models = [model for model in config["models"].values() if model["kind"] == "files"]
     sets = [*sources, *models]
     named = [os.path.join(keys["path"], pattern) for keys in sets for pattern in keys.get("only", ())]
-    return [path for keys in sets for key in ("path", "first_frames") if (path := keys.get(key))] + named
+    return [path for keys in sets for path in (keys.get("path"), folder_of_first_frames(keys)) if path] + named
 
 
 class _Side:
@@ -148,6 +150,20 @@ class _Side:
         """For training data, the names under which links join it with files of the other side, if that is held-out data."""
         return self.reached_by_links(self.shared_with(other), other) if (self.rank, other.rank) == (0, 1) else set()
 
+    def links_to_samples(self, other: _Side) -> set[str]:
+        """For a training folder, the names of its links to some of the other side's files, if that is a folder of samples."""
+        if (self.rank, other.rank) != (0, 2) or self.is_list or other.is_list:
+            return set()
+        theirs = {name for name in self.shared_with(other) if Path(self.files[name]).is_relative_to(other.root)}
+        links = self.reached_by_links(theirs, other) - self.divided_with(other)[0]
+        linked = {self.files[name] for name in links}
+        return links if any(other.is_footage(name) for name, file in other.files.items() if file not in linked) else set()
+
+    def trained_on(self, others: Iterable[_Side]) -> set[str]:
+        """For samples, the names of the files to which the training folder has links."""
+        linked = {other.files[name] for other in others for name in other.links_to_samples(self)}
+        return {name for name, file in self.files.items() if file in linked} if linked else set()
+
     def entries_of(self, name: str) -> set[Path]:
         """The paths at which this side lists one of its `files`. No link inside its folder is followed."""
         roots = {self.root, Path(os.path.abspath(self.path))}
@@ -178,7 +194,8 @@ class _Side:
         if not other.is_list:
             lost = {name for name in shared if other.claim(self.files[name]) > self.claim(self.files[name])}
             trained_on = {other.files[name] for name in other.links_to_held_out(self)}
-            return (lost - self.links_to_held_out(other)) | {name for name in shared if self.files[name] in trained_on}
+            lost -= self.links_to_held_out(other) | self.links_to_samples(other)
+            return lost | {name for name in shared if self.files[name] in trained_on}
         if other.rank != 2 or not shared:
             return shared
         # A list of samples takes the folders that hold nothing else. A single training file in it is a known copy.
@@ -224,6 +241,9 @@ def settle(config: Config) -> tuple[Added, list[str]]:
         if arrays := sorted({array for other in losses for array in side.divided_with(other)[1]}):
             earlier = (side.keys | added.get(name, {})).get("exclude", ())
             added[name] = {"exclude": [*earlier, *(f"/{glob.escape(one)}" for one in arrays)]}
+        if linked := side.trained_on(losses):
+            names = _shortest(linked, side)
+            added.setdefault(name, {})["trained_on"] = side.keys.get("trained_on", [f"/{glob.escape(one)}" for one in names])
         for other in losses if side.is_list and side.rank == 2 else ():
             if both := sorted(other.shared_with(side) - other.lost_to(side)):
                 told = f"{len(both):,} files of the {SIDES[other.rank]} ({other.path}), such as {both[0]!r}"
@@ -235,7 +255,7 @@ def settle(config: Config) -> tuple[Added, list[str]]:
     kept = {name: side.keys | added.get(name, {}) for name, (_, side) in sides.items()}
     for name, (corpus, side) in sides.items():
         if side.rank == 2 and has_stored_samples(side.path):
-            added.setdefault(name, {}).update(stored_format(side.path))
+            added.setdefault(name, {}).update(stored_format(side.path), first_frames=NO_FIRST_FRAMES)
         elif side.rank == 2:
             sources = [kept[other] for other, (own, one) in sides.items() if own == corpus and one.rank == 0]
             if keys := sheet_keys(name, kept[name], sources):
