@@ -1,9 +1,4 @@
-"""The folder at which the relative paths of a user's list begin. Standard library only.
-
-Special cases:
-    * If none of the first 1,000 files of a list lies relative to the list, vidmem takes the folder that has most of them. It
-      tries `videos/`, `images/` and `train/` beside the list, the folders above it, and the working folder.
-"""
+"""The folder at which the relative paths of a user's list begin. Standard library only."""
 
 from __future__ import annotations
 
@@ -27,7 +22,9 @@ MEDIA_FOLDERS = {"member": ("videos", "images", "train"), "heldout": ("videos", 
 def root_of_list(path: Path, split: str | None) -> Path:
     """The folder of a list, if one of its first files is there. Else the place that has most of them.
 
-    Those places are the folders above the list, the working folder, in which trainers are started, and MEDIA_FOLDERS.
+    A namesake must not stand in for a lost file. So a file counts if it lies in or below the list's folder: in MEDIA_FOLDERS,
+    or by a path that names this folder. Elsewhere it counts only if its path has a folder, and begins in the folder directly
+    above or in the working folder, in which trainers are started.
     A list of samples has the split None. Its files must lie below it, because namesakes elsewhere may be training data.
     """
     from ..._base.lists.list_files import read_list
@@ -42,12 +39,16 @@ def root_of_list(path: Path, split: str | None) -> Path:
                 if lies_in(path.parent, row["path"]):
                     return path.parent
                 names.append(row["path"])
-    above = Path(os.path.abspath(path)).parents[1:]
-    folders = [path.parent, *(path.parent / name for name in MEDIA_FOLDERS.get(split or "", ())), *above, Path.cwd()]
+    home = Path(os.path.abspath(path.parent))
+    projects = (home.parent, Path.cwd()) if split else ()
+    folders = [path.parent, *(path.parent / name for name in MEDIA_FOLDERS.get(split or "", ())), *home.parents, Path.cwd()]
+
+    def may_begin_at(folder: Path, name: str) -> bool:
+        listed = Path(name.replace("\\", "/"))
+        return Path(os.path.abspath(folder / listed)).is_relative_to(home) or (folder in projects and len(listed.parts) > 1)
 
     def n_files(folder: Path) -> int:
-        found = (folder / name for name in names if lies_in(folder, name))
-        return sum(bool(split) or file.is_relative_to(os.path.abspath(path.parent)) for file in found)
+        return sum(may_begin_at(folder, name) and lies_in(folder, name) for name in names)
 
     root = max(folders, key=n_files)
     return root if path.is_absolute() or not root.is_absolute() else Path(os.path.relpath(root))
