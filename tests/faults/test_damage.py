@@ -57,7 +57,7 @@ def test_a_full_disk(smoke, small_disk, run):
         text = run(folder, "--cores", "2", *CORPUS, *SMOKE, check=False).text
         assert "No space left on device" in text
         assert re.search(rf"Where: {DATA}/corpus-tiny/0\.({where})\.npy", text), text
-        assert "make room, then run again" in text
+        assert ("make room, then run again" in text, "Traceback" in text) == (True, False)
         assert not [name for name in where.split("|") if (folder / f"{DATA}/corpus-tiny/0.{name}.npy").exists()]
     remount("size=16m")
     run(folder, "--cores", "2", *CORPUS, *SMOKE)

@@ -7,11 +7,14 @@ It imports nothing of vidmem, because Snakemake loads it before the rules choose
 from __future__ import annotations
 
 import argparse
+import errno
 import logging
 import os
 import re
 import sys
+import traceback
 from collections.abc import Callable
+from contextlib import suppress
 from functools import cache
 
 from snakemake_interface_logger_plugins.base import LogHandlerBase
@@ -38,6 +41,8 @@ _FRAME = re.compile(r'\AWorkflowError[^\n]*:\n(.*?)(\n  File "[^\n]*)+\s*\Z', re
 """An error of ours, between the lines in which Snakemake says where it was raised. Its own errors name no such place."""
 _ARRAY_COMMANDS = re.compile(r" --wrap=.*--slurm-jobstep-array-execs=.*")
 """The end of a call of sbatch that Slurm has refused. It may fill 100 kB, and the log file keeps it."""
+_NO_ROOM = re.compile(rf"\[Errno (?:{errno.ENOSPC}|{errno.EDQUOT})\] (?P<words>[^)\n]*)|non-zero exit status 228\b")
+"""A full disk, as Snakemake meets it, or as a job reports it (NO_ROOM_STATUS). A record has no field for either."""
 _RED, _GREEN, _YELLOW = 31, 32, 33
 
 
@@ -61,6 +66,8 @@ class LogHandler(LogHandlerBase):
         has_colours = self.stream.isatty() and os.environ.get("TERM") != "dumb" and sys.platform != "win32"
         self._is_coloured = has_colours and not self.common_settings.nocolor
         self._last_event: LogEvent | None = None
+        self._is_disk_full = False
+        logging.raiseExceptions = False  # else each line that Snakemake's log file has no room for gives a traceback
 
     @property
     def wants_display(self) -> bool:
@@ -77,8 +84,22 @@ class LogHandler(LogHandlerBase):
         except BrokenPipeError:
             pass  # a reader such as `head` has seen enough
         except Exception:
-            self.handleError(record)
+            with suppress(OSError):
+                traceback.print_exc()
         return True
+
+    def format(self, record: logging.LogRecord) -> str:
+        """The text of a record. A full disk is said once: the errors and warnings that follow from it give ''."""
+        if record.levelno >= logging.WARNING and self._is_disk_full:
+            return ""
+        if record.levelno >= logging.ERROR and (full := _NO_ROOM.search(record.msg)):
+            self._is_disk_full = True
+            return (
+                f"{full['words']}. Make room, then run again: it goes on from the files that are whole."
+                if full["words"]
+                else ""
+            )
+        return super().format(record)
 
     def emit(self, record: logging.LogRecord) -> None:
         """Write a record as Snakemake does, with an empty line before a series of jobs."""

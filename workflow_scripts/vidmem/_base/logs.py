@@ -15,7 +15,7 @@ from ..errors import VidmemError
 from .cache import activate, chosen_cache
 from .cache_files import NOTICE
 from .code_location import library_of
-from .machine.faults import MachineError, as_machine_error
+from .machine.faults import DISK, MachineError, as_machine_error, fault_of
 from .run_scratch import enter_run
 from .store import write_as
 
@@ -24,10 +24,21 @@ LONGEST = 2000
 """Most characters of a line in a log."""
 EVERY_S = 3.0
 """Shortest time in seconds between two lines that tell how far a job is."""
+NO_ROOM_STATUS = 228
+"""Exit status of a job that has said that the disk is full; no common program has it. The logger plugin then adds nothing."""
 _OPEN_FILES_OF_MACOS = (61440, 24576, 10240)
 """Limits that its versions accept. They state an unlimited maximum, and refuse it."""
 BAR: ContextVar[Callable[..., Iterable] | None] = ContextVar("bar", default=None)
 """What shows progress outside a job, called as tqdm is."""
+
+
+class _LogFile(logging.FileHandler):
+    """The log of a job, which loses its lines quietly while its disk is full."""
+
+    def handleError(self, record: logging.LogRecord) -> None:
+        """Print why a line could not be written, unless room was lacking. The job's next result will say that."""
+        if not ((error := sys.exception()) and _lacks_room(error)):
+            super().handleError(record)
 
 
 class Lines(logging.Formatter):
@@ -65,7 +76,7 @@ def start_logging(path: Path | str | None, checkout: Path | str, parameters: Map
     allow_open_files()
     activate(chosen_cache(), enter_run(Path(path)))
     Path(path).parent.mkdir(parents=True, exist_ok=True)
-    handler = logging.FileHandler(path, mode="w", encoding="utf-8")
+    handler = _LogFile(path, mode="w", encoding="utf-8")
     handler.setFormatter(Lines("%(asctime)s %(levelname)s %(message)s"))
     LOGGER.setLevel(logging.INFO)
     LOGGER.addHandler(handler)
@@ -74,6 +85,10 @@ def start_logging(path: Path | str | None, checkout: Path | str, parameters: Map
     previous = sys.excepthook
 
     def record(error_type: type[BaseException], error: BaseException, trace: TracebackType | None) -> None:
+        if _lacks_room(error):  # no code has failed, so a traceback would mislead
+            LOGGER.error("failed\n%s", error := as_machine_error(error) or error)
+            print(f"\n{error}\n", file=sys.stderr)
+            sys.exit(NO_ROOM_STATUS)
         LOGGER.error("failed", exc_info=(error_type, error, trace))
         error = as_machine_error(error) or error
         if isinstance(error, VidmemError | MachineError):  # the message is enough for the terminal; the log has the traceback
@@ -82,6 +97,11 @@ def start_logging(path: Path | str | None, checkout: Path | str, parameters: Map
             previous(error_type, error, trace)
 
     sys.excepthook = record
+
+
+def _lacks_room(error: BaseException) -> bool:
+    """Whether an error, or the one that it puts into words, comes from a full disk or a used quota."""
+    return any(one and fault_of(one) is DISK for one in (error, error.__cause__))
 
 
 def allow_open_files() -> None:

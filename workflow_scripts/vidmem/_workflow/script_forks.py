@@ -234,7 +234,10 @@ def run_script(script: Script, channel: socket.socket | None = None) -> NoReturn
         if not isinstance(status, int):
             print(status, file=sys.stderr)
     except BaseException:
-        sys.excepthook(*sys.exc_info())
+        try:
+            sys.excepthook(*sys.exc_info())
+        except SystemExit as end:  # as in Python, the hook may choose the status
+            status = end.code
     end_process(status if isinstance(status, int) else 1)
 
 

@@ -141,6 +141,8 @@ class RunDisplay(logging.Handler):
         return words_of(job.rule)
 
     def _say(self, text: str) -> None:
+        if not text:
+            return
         if self.held is None:
             self._screen.say(text)
         else:
