@@ -21,7 +21,7 @@ def generated_clips(wildcards):
 
 
 def digest_generated(wildcards):
-    """Digest of the names, sizes and times of the clips that were generated elsewhere; '' for an error that the job will report."""
+    """Digest of the names and contents of the clips that were generated elsewhere; '' for an error that the job will report."""
     from vidmem._inputs.listing.samples.listing import digest_made
 
     try:

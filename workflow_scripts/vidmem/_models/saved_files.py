@@ -14,6 +14,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
+from .._base.file_contents import mark_of
 from .._config.model_locations import hub_repository, parts_of
 from ..errors import VidmemError
 from .named_function import files_of, is_code
@@ -281,7 +282,7 @@ def least_memory(counts: Mapping[str, float], dtype: str, offload: str = "none")
 
 
 def digest_model(model: Mapping) -> str:
-    """Digest of the names, sizes and times of the files of a model and of its components that lie in other folders.
+    """Digest of the names and contents of the files of a model and of its components that lie in other folders.
 
     Args:
         model: a model of the configuration, of which path, variant and the parts in other places are read.
@@ -298,17 +299,15 @@ def _told(place: Mapping) -> str:
 
 
 def digest_folder(path: str) -> str:
-    """Digest of the names, sizes and times of a model's files in a folder; '' for a hub repository.
-
-    The fetch stage hashes the content of the files.
-    """
+    """Digest of the names and contents of a model's files in a folder; '' for a hub repository."""
     return _digest(model_files(Path(path)))
 
 
 def _digest(files: list[Path]) -> str:
     digest = hashlib.sha256()
     for file in files:
-        digest.update(f"{file} {file.stat().st_size} {file.stat().st_mtime_ns}".encode())
+        size, version = mark_of(file)
+        digest.update(f"{file} {size} {version}".encode())
     return digest.hexdigest()[:12] if files else ""
 
 

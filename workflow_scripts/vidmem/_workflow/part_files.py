@@ -10,7 +10,7 @@ from pathlib import Path
 
 from .._base.formula_text import guard_text
 from .._base.store import save_text, writing
-from .._inputs.datasets.items.item import Item, file_state, readable
+from .._inputs.datasets.items.item import Item, has_file, readable
 from .._inputs.datasets.layouts import LAYOUTS, is_still
 from .._inputs.listing.corpus import listed_items
 from .._inputs.listing.fraction import count_left_out, is_partial
@@ -62,7 +62,7 @@ def _is_present(item: Item) -> bool:
     layout = LAYOUTS[item.kind]
     if layout.container and item.problem:  # its archive is there, but has no footage for it
         return False
-    return layout.recorded or bool(file_state(item))
+    return layout.recorded or has_file(item)
 
 
 def _is_failed_download(item: Item) -> bool:

@@ -15,6 +15,7 @@ from vidmem._audit.pipeline.records import Flow, Settings
 from vidmem._audit.pipeline.resumed_shard import ShardJob
 from vidmem._audit.stages.extract import extract_from_files, stored_videos
 from vidmem._audit.stages.read import read_listed
+from vidmem._base import file_contents
 from vidmem._inputs.listing.corpus import list_source
 from vidmem._inputs.listing.kept_listing import KeptListing
 from vidmem._inputs.video.reader import Video
@@ -137,7 +138,8 @@ def test_a_forced_job_decodes_again(lab):
     assert set(lab.decoded) == lab.readable(fraction=0.5)
 
 
-def test_files_that_arrive_or_are_replaced_are_read(lab):
+def test_files_that_arrive_or_are_replaced_are_read(lab, monkeypatch):
+    monkeypatch.setenv(file_contents.RECORD, str(lab.folder / "contents.jsonl"))  # as in a job, here without any hash
     lab.run(fraction=1)
     write_video(lab.folder / "0.mp4")
     replaced = lab.folder / "5.mp4"

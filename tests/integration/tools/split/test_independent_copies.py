@@ -8,6 +8,7 @@ from types import SimpleNamespace
 import numpy as np
 import pytest
 
+from changed_files import replace_unnoticed
 from training_sets import contents, split_set, write_set
 from vidmem._tools.split import copying
 from vidmem._tools.split.folder import SplitFolder
@@ -66,6 +67,28 @@ def test_a_repeated_split_keeps_edited_images_and_files_of_the_user(source, out)
     write_set(source, ["d.png"])
     assert split(source, out).edited == ["training/a.png", "training/d.png"]
     assert contents(out / "training") == before
+
+
+def test_a_source_that_kept_its_size_and_date_is_copied_again(source, out):
+    split(source, out)
+    replace_unnoticed(source / "a.png")
+    assert split(source, out).edited == []
+    assert contents(out / "training") | contents(out / "held-out") == contents(source)
+
+
+def test_a_touched_copy_is_no_edit_and_an_edit_with_the_old_date_is_one(source, out):
+    split(source, out)
+    os.utime(out / "training/a.png", (1e9, 1e9))
+    for edited in (out / "training/b.png", source / "a.png"):
+        replace_unnoticed(edited)
+    assert split(source, out).edited == ["training/b.png"]
+    assert (out / "training/a.png").read_bytes() == (source / "a.png").read_bytes()
+
+
+def test_a_repeated_split_reads_no_unchanged_copy(source, out, monkeypatch):
+    split(source, out)
+    monkeypatch.setattr("vidmem._tools.split.folder.hash_file", None)
+    assert split(source, out).edited == []
 
 
 def test_a_renamed_file_is_in_the_split_once(source, out):

@@ -110,7 +110,7 @@ class ShardJob:
 
 
 def item_keys(corpus: dict, work: Iterable[tuple[dict, Item]]) -> dict[str, str]:
-    """Clip id -> digest of what its list says, of how it is read, and of the sizes and times of its files."""
+    """Clip id -> digest of what its list says, of how it is read, and of the contents of its files."""
     of_sources = {}
     for source in corpus["sources"]:
         recoverable = folder_state(source["recover"]) if source.get("recover") else []

@@ -24,6 +24,7 @@ from itertools import islice
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from ..._base.file_contents import mark_of
 from ..._base.file_faults import file_fault
 from ..._base.folder_walk import walk_folder
 from ..._base.identity import hash_text
@@ -41,7 +42,7 @@ if TYPE_CHECKING:  # digests of code follow imports; a job that lists must run a
     from . import own_layouts  # noqa: F401
 
 LISTED_FILES = 200_000
-"""At most so many files are asked for their size and modification time: more would take too long."""
+"""At most so many files are asked whether they have changed: more would take too long."""
 Placed = tuple[int, dict, Item]
 """An item with its shard and its source."""
 
@@ -110,11 +111,11 @@ def _kept_items(folder: Path, sources: list[dict], clip_ids: Collection[str]) ->
 
 
 def digest_shards(sources: list[dict], shards: int, keep: Callable[[Iterator[Placed]], Iterator[Placed]] = iter) -> list[str]:
-    """Digest of each shard of a corpus: of what it lists, and of the sizes and modification times of its files.
+    """Digest of each shard of a corpus: of what it lists, and of the contents of its files.
 
     A digest only depends on the lines of its own shard, not on the other lines between them. Files of installed packages do
     not count. A file that holds many items counts once. If there are more than LISTED_FILES files, no file counts, because
-    reading so many times takes too long. A pinned repository counts by its pin, because it may not have been fetched yet.
+    asking so many takes too long. A pinned repository counts by its pin, because it may not have been fetched yet.
 
     Args:
         keep: passes the listed items on, and may store them.
@@ -142,11 +143,10 @@ def digest_shards(sources: list[dict], shards: int, keep: Callable[[Iterator[Pla
     return [digest.hexdigest()[:12] for digest in digests]
 
 
-def folder_state(folder: str) -> list[tuple[str, int, int]]:
-    """Names, sizes and times of the files in a folder of recovered files. Each of them may belong to any lost item."""
+def folder_state(folder: str) -> list[tuple[str, int, int | str]]:
+    """Names and marks of the files in a folder of recovered files. Each of them may belong to any lost item."""
     files = (entry.path for entry in walk_folder(Path(folder)) if not file_fault(entry.path))
-    states = ((str(path), path.stat()) for path in islice(files, LISTED_FILES))
-    return [(path, state.st_size, state.st_mtime_ns) for path, state in states]
+    return [(str(path), *mark_of(path)) for path in islice(files, LISTED_FILES)]
 
 
 def placed_items(sources: list[dict], shards: int) -> Iterator[Placed]:

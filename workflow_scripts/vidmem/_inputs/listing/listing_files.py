@@ -21,6 +21,7 @@ from ..._base.reasons import Reason, restored, storable
 from ..datasets.items.item import Item, Place
 from ..datasets.items.places import Episode, Row
 from ..datasets.layouts import LAYOUTS
+from ..video.files import state_of
 from .folders.episode_lists import folder_of
 from .folders.named_files import walk_source
 
@@ -66,7 +67,9 @@ def folder_of_run() -> Path | None:
 
 
 def digest_lists(sources: Sequence[dict]) -> str:
-    """Digest of what a listing depends on: the sources' keys, the sizes and times of their lists, and the code that reads them.
+    """Digest of what a listing depends on: the sources' keys, the status of their lists, and the code that reads them.
+
+    A list that was only touched is read once more. It gives the same items, so nothing else is repeated.
 
     Raises:
         VidmemError: a folder of lists has none.
@@ -85,8 +88,7 @@ def digest_lists(sources: Sequence[dict]) -> str:
         beside = layout.beside(path) if layout.beside else None
         for file in (path, *files, *([beside] if beside else [])):
             with suppress_file_faults(OSError, ValueError):
-                state = os.stat(file)
-                states.append(f"{os.fsencode(file)!r} {state.st_size} {state.st_mtime_ns}")
+                states.append(f"{os.fsencode(file)!r} {state_of(Path(file))}")
     return hash_text(*states)[:12]
 
 

@@ -63,6 +63,7 @@ STATE = Layout(
         "samples and inversions were last begun.",
         shown(paths.SHARDING): "The approximate size, the shards and the slices of each corpus. It also has the number format, "
         "tiling and batch of generated samples, the defaults that the run keeps, and with `gpus: all` the number of GPUs.",
+        shown(paths.FILE_CONTENTS): "The hashes of your files, by which a run tells a replaced file from a touched one.",
         shown(paths.LOGS / "", paths.BENCHMARKS / ""): "The log of each job, and its time and memory.",
         shown(paths.LOGS / "{rule}/{job}.scans/"): "How far the scans of an unfinished job have come.",
         shown(

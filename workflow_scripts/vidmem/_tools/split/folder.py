@@ -12,6 +12,7 @@ from functools import cache
 from pathlib import Path
 from typing import BinaryIO
 
+from ..._base.file_contents import status_of
 from ..._base.file_faults import file_fault
 from ..._base.hashes import hash_file
 from ..._base.machine.system import relative
@@ -67,6 +68,7 @@ class SplitFolder:
             raise VidmemError("a folder that can be written", above, "--out")
         self.sides: dict[str, str] = record.get("sides", {})
         self._written: dict[str, str] = record.get("written", {})
+        self._copies: dict[str, str] = record.get("copies", {})
         self.recipes: dict[str, str] = record.get("recipes", {})
         self.unchecked: list[str] = record.get("unchecked", [])
         self.removed: list[str] = []
@@ -127,11 +129,8 @@ class SplitFolder:
             make_link(goal, file)
         if goal.is_symlink():
             self.linked.append(name)
-        elif goal.exists() and _state(goal) == _state(file):
-            self._written[name] = _state(goal)
-        elif self._may_replace(name, lambda: _hash(file)):
-            make_copy(goal, file)
-            self._written[name] = _state(goal)
+        elif not goal.exists() or self._copies.get(name) != _statuses(file, goal):
+            self._copy(name, file)
 
     def write(self, name: str, content: bytes) -> None:
         """Write a file of ours, unless somebody has edited it since."""
@@ -141,6 +140,7 @@ class SplitFolder:
             if not goal.exists() or self._written.get(name) != digest:
                 write_atomic(goal, lambda file: file.write(content))
             self._written[name] = digest
+            self._copies.pop(name, None)
 
     def make(self, name: str, recipe: str, write: Callable[[BinaryIO], None]) -> None:
         """Write a large file of ours, unless it was made of the same `recipe`, or somebody has edited it since."""
@@ -148,6 +148,7 @@ class SplitFolder:
         if (not goal.exists() or self.recipes.get(name) != recipe) and self._may_replace(name, lambda: ""):
             write_atomic(goal, write)
             self._written[name] = _hash(goal)
+            self._copies.pop(name, None)
             self.recipes[name] = recipe
             self._save()  # after a kill, it would pass for a file of the user
 
@@ -171,7 +172,7 @@ class SplitFolder:
                 if not path.exists() or target in footage or (inner in sources and target == os.path.realpath(sources[inner])):
                     self._remove(name)
             elif name in self._written and path.is_file():
-                is_copy = self._written[name] == _state(path)
+                is_copy = name in self._copies or self._written[name] == _state(path)
                 is_made = not is_copy and (posixpath.splitext(inner)[0] in stems or posixpath.dirname(inner) in stems)
                 is_last = is_copy and inner in sources and not _has_content_of(sources[inner], path)
                 is_renamed = _state(path) in self._new and _hash(path) in self._hashes_of_new(_state(path))
@@ -189,6 +190,16 @@ class SplitFolder:
         footage = filter(is_footage, self.orphans)
         self.unchecked = [name for name in footage if name in self.unchecked or sides - {name.partition("/")[0]}]
         self._save()
+
+    def _copy(self, name: str, file: Path) -> None:
+        """Give a path the content of a file, unless somebody has edited it. Dates do not show whether two files differ."""
+        goal, digest = self.out / name, _hash(file)
+        if not goal.exists() or _hash(goal) != digest:
+            if not self._may_replace(name, lambda: digest):
+                return
+            make_copy(goal, file)
+        self._written[name] = digest
+        self._copies[name] = _statuses(file, goal)
 
     def _keeps_link(self, name: str, file: Path, copy: bool | None) -> bool:
         return not copy and os.path.realpath(self.out / name) == os.path.realpath(file)
@@ -208,7 +219,7 @@ class SplitFolder:
         return goal
 
     def _is_unchanged(self, name: str) -> bool:
-        """Copies are recorded by their size and time, and other files by their hash."""
+        """Files are recorded by their hash. A copy that was only announced, as before a kill, has its size and time."""
         path = self.out / name
         return name in self._written and (self._written[name] == _state(path) or self._written[name] == _hash(path))
 
@@ -223,6 +234,7 @@ class SplitFolder:
         (self.out / name).unlink()
         self.removed.append(name)
         self._written.pop(name, None)
+        self._copies.pop(name, None)
         self.recipes.pop(name, None)
         with suppress(OSError):  # the folder has other files
             for folder in Path(name).parents[:-2]:
@@ -230,16 +242,21 @@ class SplitFolder:
 
     def _save(self) -> None:
         record = {"source": self._source, "against": self._against, "sides": self.sides}
-        record |= {"written": self._written, "recipes": self.recipes, "unchecked": self.unchecked}
+        record |= {"written": self._written, "copies": self._copies, "recipes": self.recipes, "unchecked": self.unchecked}
         save_text(self.out / RECORD, json.dumps(record, indent=2, sort_keys=True) + "\n")  # ASCII holds any name of a file
 
 
 def _has_content_of(source: Path, copy: Path) -> bool:
-    return not file_fault(source) and (_state(source) == _state(copy) or _hash(source) == _hash(copy))
+    return not file_fault(source) and _hash(source) == _hash(copy)
 
 
 def _hash(file: Path) -> str:
     return hash_file(file)[:HASH_DIGITS]
+
+
+def _statuses(source: Path, copy: Path) -> str:
+    """What stays the same while neither file changes, so that a later split need not read them."""
+    return f"{status_of(source.stat())} {status_of(copy.stat())}"
 
 
 def _state(file: Path) -> str:

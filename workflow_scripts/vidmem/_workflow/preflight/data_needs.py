@@ -13,7 +13,7 @@ from ..._base.folder_walk import first_files
 from ..._base.needs import Need, correction, in_words
 from ..._config.schema import Config
 from ..._inputs.datasets.formats.published_layouts import root_of
-from ..._inputs.datasets.items.item import DOWNLOADED, HASHES, IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, file_state
+from ..._inputs.datasets.items.item import DOWNLOADED, HASHES, IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, has_file
 from ..._inputs.datasets.layouts import LAYOUTS
 from ..._inputs.listing.corpus import LISTED_FILES, listed_items
 from ..._inputs.listing.hub_datasets import located
@@ -43,7 +43,7 @@ def _made(config: Config, name: str, model: Config) -> Need:
     except VidmemError as error:
         return Need("Models", title, "missing", in_words(error), correction(error, path, put))
     files = [one.item for one in made if not one.item.problem]
-    there = sum(bool(file_state(item)) for item in files)
+    there = sum(map(has_file, files))
     unmade = f"{len(made) - len(files):,} without a file" if len(made) > len(files) else ""
     left = f"{len(stray):,} other files left out, such as {stray[0]}" if stray else ""
     words = "; ".join(filter(None, [f"{len(made):,} listed, {there:,} here", unmade, left]))
@@ -145,7 +145,7 @@ def _footage(source: Config, listed: Sequence[Item]) -> tuple[str, str]:
         why = next((item.problem for item in listed), "nothing")
         return "missing" if whole and not _recovers(source, listed) else "unknown", f"none to be read: {why}"
     asked = files[:: math.ceil(len(files) / LOOKED_FOR)]
-    there, recovered = sum(bool(file_state(item)) for item in asked), _recovers(source, asked)
+    there, recovered = sum(map(has_file, asked)), _recovers(source, asked)
     found, why = ("", "") if there or (whole and len(asked) == len(files)) else _elsewhere(source, files, whole)
     also = f"{found} is, and is listed" if found else ""
     others = f"others are looked for by hash in {source['recover']}" if recovered else ""
@@ -177,7 +177,7 @@ def _elsewhere(source: Config, files: Sequence[Item], whole: bool) -> tuple[str,
     """
     layout = LAYOUTS[source["kind"]]
     if not layout.rooted:
-        found = next((item.path for item in files if file_state(item)), "")
+        found = next((item.path for item in files if has_file(item)), "")
         return found, "" if found or whole else f"nor is any of the first {len(files):,}"
     root = root_of(source)
     present = {path: path for path in islice(_footage_below(root), FOUND_FILES)}

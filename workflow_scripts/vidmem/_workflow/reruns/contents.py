@@ -2,7 +2,7 @@
 
 Snakemake runs a job again if an input is newer, or will be made again. But weights of one hash give the same descriptors.
 And a shard that is read again lists the same captions, so that its prompts and their samples stay.
-In turn, a file that was replaced outdates its results even if it has its old date.
+The user's own files enter the parameters of jobs by their contents; see _base/file_contents.py.
 """
 
 from __future__ import annotations
@@ -15,6 +15,7 @@ from collections.abc import Collection, Iterable, Iterator
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from ..._base.file_contents import shared_contents
 from ..._base.json_objects import read_object
 from ..._config.audit import Audit
 from ..._config.descriptors import weights_name
@@ -23,9 +24,11 @@ from ..._run import paths
 from ..._run.followed_files import followed_files
 from ..._weights.choice import network_of
 from ..._weights.pinned import weights_hash
+from ..run.configuration import tell
 from ..run.context import Run
 from ..run.outcome import undrawn_figures
 from ..run.rule_groups import READING, SAMPLE_READING
+from ..snakemake_internals.directives import UNWRITABLE, refusing
 from ..snakemake_internals.plan import Job
 from .finished import has_other_parameters
 from .records import keep_model_records
@@ -33,6 +36,8 @@ from .shards import FootageShards
 
 Notes = dict[str, dict[str, Any]]
 """Path of an input -> `content`, a digest of it, and `since`, the time from which it has had that content."""
+_TOLD_BYTES = 5e9
+"""Size of new files from which hashing them takes long enough to be announced."""
 _CAPTIONED = ("list_prompts", "list_negatives", *SAMPLE_READING)
 """Rules that take of a corpus only what its lists say.
 
@@ -77,6 +82,7 @@ class InputContents:
 
     def note_planned(self) -> None:
         """Keep what this plan has learnt of its inputs, so that a killed run goes on in the same way."""
+        _learn_files(self._run)
         self._shards.note_planned()
         keep_model_records(self._run.plan.due())
         self._save()
@@ -132,6 +138,22 @@ class InputContents:
                     continue
                 has_same_hash = all(_same_hash(stated.get(str(file), ""), expected) for file in job.output)
                 yield fetch, job, made >= noted["since"] and has_same_hash
+
+
+def _learn_files(run: Run) -> None:
+    """Hash the user's files before a job reads them, so that a later start can tell whether their contents have changed."""
+    from ..._base.job_recipes import digest_parameters
+
+    if not run.folder.record():  # a start that only fetches weights has no folder
+        return
+    for job in run.plan.jobs():
+        if job.rule_name in READING:
+            digest_parameters(job.params)  # a new corpus has not been listed yet
+    contents = shared_contents()
+    if (size := sum(contents.new_files().values())) > _TOLD_BYTES:
+        tell([f"Reading {size / 1e9:,.0f} GB of your files once, so that a later start knows whether they have changed."])
+    with refusing(UNWRITABLE):
+        contents.learn()
 
 
 def _made_at(job: Job) -> float | None:

@@ -1,4 +1,4 @@
-"""Shards that are read again although their files kept their sizes and dates: one was replaced, or is decoded otherwise now."""
+"""Shards to read again although their digests stay: a file is decoded otherwise now, or one without a hash was replaced."""
 
 from __future__ import annotations
 

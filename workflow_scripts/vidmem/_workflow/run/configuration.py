@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from ..._base.file_contents import share_contents
 from ..._base.json_objects import read_object, section
 from ..._base.machine.gpu_driver import visible_gpus
 from ..._config.completion import MOST_SAMPLE_SHARDS, check_schema, complete_config, preset_notices
@@ -130,6 +131,7 @@ def settle_config(config: Config, invocation: Invocation, home: Path) -> tuple[R
         with refusing(UNWRITABLE):
             upgrade_run(RESULTS / config["run"], _other_name())
     share_guesses(RESULTS / config["run"])
+    share_contents(RESULTS / config["run"])
     notes.descriptor = restate_descriptor(config, is_job=not is_main)
     notes.defaults = add_defaults(config, schema, is_job=not is_main)
     is_minimum = _has_shards_of_command(origins)

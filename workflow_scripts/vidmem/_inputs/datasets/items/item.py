@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 from typing import Any, NamedTuple
 
+from ...._base.file_contents import mark_of
 from ...._base.file_faults import file_fault
 from ...._base.identity import hash_text, shard_of, slug, video_of
 from ...._base.lists.caption_text import checked_text, no_caption
@@ -283,15 +284,23 @@ def readable(name: str) -> str:
     return name.encode("utf-8", "surrogateescape").decode("utf-8", "replace")
 
 
+def has_file(item: Item) -> bool:
+    """Whether a file that can be read lies at one of an item's places."""
+    return any(_readable_files(item))
+
+
+def _readable_files(item: Item) -> Iterator[str]:
+    return (file for place in item.places for file in files_of(*place) if not file_fault(file))
+
+
 def file_state(item: Item) -> str:
-    """Size and modification time of the files at an item's places that can be read; '' if there is none.
+    """The marks of the files at an item's places that can be read; '' if there is none. See mark_of.
 
     A part counts as its whole file. An image of an event file has its checksum instead, because that file keeps growing.
     """
     if parse_part(item.place.part)[0] == EVENT:
         return "" if file_fault(item.place.file) else item.place.part
-    found = (os.stat(file) for place in item.places for file in files_of(*place) if not file_fault(file))
-    return " ".join(f"{state.st_size} {state.st_mtime_ns}" for state in found)
+    return " ".join(f"{size} {version}" for size, version in map(mark_of, _readable_files(item)))
 
 
 UNREAD = "not read, and it may hold images or videos"

@@ -11,6 +11,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from ...._base.file_contents import mark_of
 from ...._base.folder_walk import entries_of
 from ...._base.identity import hash_text
 from ...._base.machine.faults import suppress_file_faults
@@ -137,8 +138,8 @@ class SetFiles:
         for name, place in sorted(self.places.items()):
             if not (self.is_hidden(name) or name.startswith(own)):
                 with suppress_file_faults(OSError, ValueError):
-                    state = os.stat(place.file)
-                    states.append(f"{name!a} {state.st_size} {state.st_mtime_ns} {os.path.islink(place.file)}")
+                    size, version = mark_of(place.file)
+                    states.append(f"{name!a} {size} {version} {os.path.islink(place.file)}")
         return hash_text(*states)[:12]
 
     def _open(self, file: str) -> None:
