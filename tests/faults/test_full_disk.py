@@ -32,6 +32,11 @@ def refuse(*_):
 snakemake.script.PythonScript.write_script = refuse
 """
 NO_ROOM_FOR_LOGS = "import logging\nlogging.FileHandler._open = lambda self: open('/dev/full', 'w')\n"
+MAIN = """
+import os, snakemake.cli
+os.environ["PYTHONPATH"] = "workflow_scripts"
+snakemake.cli.main()
+"""
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="it writes to /dev/full")
@@ -41,7 +46,7 @@ def test_a_full_disk_is_said_once(root, tmp_path, fault):
     (tmp_path / "job.py").write_text(NO_ROOM_FOR_LOGS + JOB.format(scripts=str(root / "workflow_scripts/inputs")))
     for name in ("profiles", "workflow_scripts"):
         (tmp_path / name).symlink_to(root / name)
-    program = f"{NO_ROOM_FOR_LOGS}{fault}\nimport os, snakemake.cli\nos.environ['PYTHONPATH'] = 'workflow_scripts'\nsnakemake.cli.main()"
+    program = NO_ROOM_FOR_LOGS + fault + MAIN
     ended = subprocess.run([sys.executable, "-c", program, "--cores", "1"], cwd=tmp_path, capture_output=True, text=True)
     shown = ended.stdout + ended.stderr
     assert (ended.returncode, shown.count("No space left on device")) == (1, 1), shown
