@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from ._tools.watch import Look, Watch
     from ._video_paper.detection.detectors import Detector, load_detector
 
-__version__ = "0.9.0"
+__version__ = "0.10.0"
 __all__ = [
     "AdjustmentPlan",
     "Comparison",
