@@ -62,6 +62,32 @@ def test_an_innocent_model_is_neither_accused_nor_cleared_without_a_threshold(en
     assert [row["passes"] for row in check_complete(result.verdict)] == [False]
 
 
+def centred_colours(batch):
+    """The manual's example. An image and its negative have the cosine -1."""
+    return batch[:, 18::36, 18::36].reshape(len(batch), -1) - 127.5
+
+
+@pytest.mark.parametrize("side", ["training", "held_out", "samples"])
+@pytest.mark.parametrize("are_videos", [False, True])
+def test_an_item_may_have_a_negative_cosine_with_all_others(side, are_videos):
+    frames = shot(0) if are_videos else texture(0)
+    sets = {"training": {"a": frames}, "samples": {"copy": frames}}
+    sets.setdefault(side, {})["negative"] = 255 - frames
+    rate = {"fps": 8} if are_videos else {}
+    result = vidmem.scan(sets.pop("training"), sets.pop("samples"), descriptor=centred_colours, **sets, **rate, **QUIET)
+    rows = content_rows(result)
+    assert list(rows.index[rows["verified"]]) == ["copy"]
+
+
+def test_a_copy_verifies_although_its_cosine_is_negative():
+    def left_minus_right(batch):
+        return (batch[:, ::16, ::16].astype(float) - batch[:, ::16, ::-16]).reshape(len(batch), -1)
+
+    result = vidmem.scan({"a": texture(0)}, {"mirrored": texture(0)[:, ::-1]}, descriptor=left_minus_right, **QUIET)
+    (row,) = content_rows(result).itertuples()
+    assert (row.score < 0, row.verified) == (True, True)
+
+
 def test_a_stated_threshold_holds_even_if_it_is_that_of_sscd():
     result = vidmem.scan(images(range(6)), images(range(50, 53)), descriptor=crowded, content_threshold=0.5, **QUIET)
     assert model_of(result)["content"]["definition"]["threshold"] == 0.5

@@ -23,13 +23,15 @@ class Scale(NamedTuple):
     is_sscd: bool
 
     def at_most[Scores](self, scores: Scores) -> Scores:
-        """The highest GSSCD that scores may stand for. A plain frame keeps its 0, and NaN stays.
+        """The highest GSSCD that scores may stand for. A negative cosine only ranks, like any other.
 
-        >>> UNKNOWN_SCALE.at_most(np.array([0.97, 0.25, 0.0])).tolist(), SSCD_SCALE.at_most(0.25)
-        ([1.0, 1.0, 0.0], 0.25)
+        A plain frame keeps its 0, and NaN stays. The -inf of a missing candidate passes no test.
+
+        >>> UNKNOWN_SCALE.at_most(np.array([0.97, 0.25, -0.5, 0.0, -np.inf])).tolist(), SSCD_SCALE.at_most(0.25)
+        ([1.0, 1.0, 1.0, 0.0, 0.0], 0.25)
         """
         untyped: Any = scores
-        return scores if self.is_sscd else np.sign(untyped)
+        return scores if self.is_sscd else np.sign(np.abs(untyped)) * (untyped > -np.inf)
 
     def at_least[Scores](self, scores: Scores) -> Scores:
         """The lowest GSSCD that scores may stand for.
