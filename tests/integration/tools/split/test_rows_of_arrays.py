@@ -38,7 +38,8 @@ def cleaned(folder, dropped):
     items = examples.files.items
     rows = [{"id": one, "keep": item.name not in dropped} for one, item in items.items() if item.split == "member"]
     listed = {one: ({"path": str(folder)}, item) for one, item in items.items()}
-    assert save_kept_files(folder.parent, tables_of(rows).items, listed, [examples])["n_rows_to_drop"] == len(dropped)
+    table = tables_of(rows).items.assign(lossless=lambda table: ~table["keep"])
+    assert save_kept_files(folder.parent, table, listed, [examples])["n_rows_to_drop"] == len(dropped)
     return (folder.parent / "delete.txt").read_text().split(), json.loads((folder.parent / "kept-rows.json").read_text())
 
 

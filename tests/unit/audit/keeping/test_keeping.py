@@ -57,8 +57,10 @@ def test_a_leak_that_a_person_found_takes_its_equals_along():
     assert kept(tables_of("abct", EQUAL, ("t", "same scene", "a"), against="t", decided={"ta": "copy"})) == "c"
 
 
-def test_a_label_that_the_kept_file_lacks_is_a_conflict():
-    assert tables_of("ab", EQUAL, parts={"b": Part("b", label="dog")}).items["conflict"][1].endswith("label")
+def test_no_label_is_lost():
+    parts = {"b": Part("b", label="dog")}
+    assert kept(tables_of("ab", EQUAL, parts=parts)) == "b"
+    assert kept(tables_of("ab", EQUAL, parts=parts, merits={"a": 1})) == "ab"
 
 
 def test_no_caption_is_lost():
@@ -66,11 +68,21 @@ def test_no_caption_is_lost():
     assert kept(tables_of("ab", EQUAL, captions={"b": "a cat"}, merits={"a": 1})) == "ab"
 
 
-def test_another_label_or_caption_is_a_conflict():
+@pytest.mark.parametrize("decided", [None, {"ab": "copy"}])
+@pytest.mark.parametrize("kind", ["label", "caption"])
+def test_both_sides_of_a_conflict_stay_on_one_side(kind, decided):
     parts = {"a": Part("a", label="cat"), "b": Part("b", label="dog")}
-    (conflict,) = answer_of(tables_of("ab", EQUAL, parts=parts, captions={"a": "x", "b": "y"}), "exact")["conflicts"]
-    assert (conflict["file"], conflict["conflict"]) == ("b", "its duplicate a differs in: label, caption")
-    assert not answer_of(tables_of("ab", EQUAL, captions={"a": "A  cat", "b": "a cat"}), "exact")["conflicts"]
+    described = {"parts": parts} if kind == "label" else {"captions": {"a": "x", "b": "y"}}
+    tables = tables_of("abcd", EQUAL, merits={"a": 1}, decided=decided, **described)
+    assert kept(tables) == "abcd"
+    conflicts = {one["file"]: one["conflict"] for one in answer_of(tables, "exact")["conflicts"]}
+    assert conflicts == {"a": f"its duplicate b differs in: {kind}", "b": f"its duplicate a differs in: {kind}"}
+    for seed in range(4):
+        assert split_table(tables, {}, 0.5, seed, False)["side"][:2].nunique() == 1
+
+
+def test_case_and_spacing_make_no_conflict():
+    assert kept(tables_of("ab", EQUAL, captions={"a": "A  cat", "b": "a cat"})) == "a"
 
 
 @pytest.mark.parametrize(("second_mask", "wanted"), [("one", "a"), ("other", "ab")])

@@ -8,6 +8,7 @@ from dataclasses import replace
 from itertools import groupby, zip_longest
 from pathlib import Path
 
+import av
 import cv2
 import numpy as np
 
@@ -16,9 +17,10 @@ from ..._base.hashes import hash_frames
 from ..._base.identity import hash_text
 from ..._base.machine.faults import suppress_file_faults
 from ..._inputs.datasets.recording import Recording
+from ..._inputs.video.container import open_container
 from ..._inputs.video.files import File, open_content
 from .same_frames import FULL_SIDE, at_every_frame
-from .traits import file_of, frames_as_stored
+from .traits import DEPTH, TRANSPARENCY, container_of, file_of, frames_as_stored, traits_of
 
 
 def byte_digest(video: Recording) -> str:
@@ -52,6 +54,34 @@ def have_equal_levels(one: Recording, other: Recording) -> bool:
     """Whether two images, arrays or runs of frames are equal in all their bits and channels. Frames show only a part."""
     pairs = zip_longest(map(_levels, frames_as_stored(one)), map(_levels, frames_as_stored(other)))
     return all(own is not None and theirs is not None and np.array_equal(own, theirs) for own, theirs in pairs)
+
+
+def has_only_the_same(copy: Recording, original: Recording) -> bool:
+    """Whether a recording with the pixels of another has nothing of its own beside them. Errors: see byte_digest.
+
+    Pixels show neither sound nor metadata, and neither alpha nor further bits. What cannot be compared counts as its own.
+    """
+    own_traits = traits_of(copy)
+    if own_traits - {DEPTH, TRANSPARENCY}:
+        return False
+    unseen = (own_traits | traits_of(original)) & {DEPTH, TRANSPARENCY}
+    container, other_container = container_of(copy), container_of(original)
+    if container and other_container:  # an alpha track may lie beside the packets
+        return TRANSPARENCY not in unseen and [] != _track_digests(container) == _track_digests(other_container)
+    if container or other_container:
+        return False
+    is_animated = any(video.fps and file_of(video) is not None for video in (copy, original))
+    return not unseen or (not is_animated and have_equal_levels(copy, original))
+
+
+def _track_digests(file: File) -> list[str]:
+    """The sorted hashes of the packets of each track, which another container leaves as they are; [] if it is damaged."""
+    with open_container(file) as container, suppress_file_faults(av.FFmpegError):
+        digests = {stream.index: hashlib.sha256() for stream in container.streams}
+        for packet in container.demux():
+            digests[packet.stream.index].update(bytes(packet))
+        return sorted(digest.hexdigest() for digest in digests.values())
+    return []
 
 
 def _levels(frame: File | np.ndarray) -> np.ndarray | None:

@@ -4,7 +4,8 @@ Special cases:
     * A file cannot replace its duplicate if it shows less, has less real detail, or has fewer distinct frames. The number
       of pixels alone proves nothing.
     * Neither can it if it lacks colour, sound, subtitles, transparency, bit depth, metadata, a colour profile, chapters or
-      attachments. The same holds for the other's caption, mask or row in a table.
+      attachments. The same holds for the other's label, caption, mask or row in a table.
+    * If their labels, captions or annotations contradict each other, both stay, even if a person calls them copies.
     * Neither can it if it shows something else in one place or in other colours, runs backwards, is turned, or is a link to
       the other.
     * Neither can it if it was made by adding material around the other, as a compilation, an end card, a loop, a banner or a
@@ -43,7 +44,7 @@ LINK = "a link to"
 LOOSE = "a loose copy of"
 BOTH_STAY = "both stay: "
 """How the reason of a pair of duplicates begins, of which neither stands for the other."""
-CAPTION = "caption"
+LABEL, CAPTION = "label", "caption"
 OWN_TO_FILE = ".json file"
 """The annotation in which any two downloads differ."""
 MIN_COMPILED_SHARE = 2 / 3
@@ -87,7 +88,7 @@ class Keeping:
             self._choose(group, links)
         self._keep_targets()
         for name, other in pairs.related(DUPLICATE):
-            if self._files.keys() >= {name, other} and self.kept_for.keys().isdisjoint((name, other)):
+            if self.keeps(name, other):
                 self._explain(name, other)
 
     def why_dropped(self, name: str) -> str:
@@ -95,11 +96,15 @@ class Keeping:
         version = self._versions(name, self.kept_for[name])[0]
         return f"{next(iter(version.defects), version.blemish or AS_GOOD)} {self._files[self.kept_for[name]]}"
 
+    def keeps(self, *names: str) -> bool:
+        """Whether all of some items were chosen among, and stay."""
+        return all(name in self._files and name not in self.kept_for for name in names)
+
     def conflicts(self, name: str, other: str) -> list[str]:
-        """In what a duplicate contradicts an item: 'label', 'caption', or the kind of an annotation."""
+        """In what two duplicates contradict each other: LABEL, CAPTION, or the kind of an annotation."""
         own, theirs = self._parts[name], self._parts[other]
         captions = [" ".join(self._captions[one].casefold().split()) for one in (name, other)]
-        found = ["label"] if own.label and own.label != theirs.label else []
+        found = [LABEL] if own.label and theirs.label and own.label != theirs.label else []
         if all(captions) and captions[0] != captions[1]:
             found.append(CAPTION)
         kinds = sorted((own.annotations.keys() & theirs.annotations.keys()) - {OWN_TO_FILE})
@@ -177,10 +182,13 @@ class Keeping:
         defects = [LINK] if own.place == theirs.place and own.links > theirs.links else []
         if self._parts[other].is_row and not self._parts[name].is_row:
             defects.append(LOOSE)
-        kinds = [{*self._parts[one].annotations, *([CAPTION] if self._captions[one] else [])} for one in (name, other)]
-        defects += [f"a version without the {kind} of" for kind in sorted(kinds[1] - kinds[0])]
-        differing = {*self.conflicts(name, other)} - {"label", CAPTION}
-        return defects + [f"different in its {kind} from" for kind in sorted(differing)]
+        defects += [f"a version without the {kind} of" for kind in sorted(self._kinds_of(other) - self._kinds_of(name))]
+        return defects + [f"different in its {kind} from" for kind in self.conflicts(name, other)]
+
+    def _kinds_of(self, name: str) -> set[str]:
+        """The kinds of all that describes an item."""
+        stated = {LABEL: self._parts[name].label, CAPTION: self._captions[name]}
+        return {*self._parts[name].annotations, *(kind for kind, text in stated.items() if text)}
 
     def _is_compiled(self, name: str, seconds: float) -> bool:
         """Whether several clips lie side by side in a video, and fill most of it."""

@@ -22,7 +22,7 @@ from ..._inputs.datasets.recording import SLACK_S, Recording
 from ..._inputs.video.files import check_file
 from ...errors import ClipError, VidmemError
 from ..footage.damage import is_damaged_copy, marks_of
-from ..footage.exact import byte_digest, pixel_digest
+from ..footage.exact import byte_digest, has_only_the_same, pixel_digest
 from ..footage.shared_footage import DUPLICATE, NEAR, Shared, Span
 from ..footage.traits import file_of
 from ..footage.versions import Version, Versions
@@ -79,6 +79,17 @@ class FileJudge:
     def _are_equal(self, name: str, other: str) -> bool:
         return self._first_equal.get(name, name) == self._first_equal.get(other, other)
 
+    def _have_equal_bytes(self, name: str, other: str) -> bool:
+        return self._bytes.get(name, name) == self._bytes.get(other, other)
+
+    def is_exact_copy(self, name: str, other: str) -> bool:
+        """Whether an item has the bytes of another, or its pixels and nothing of its own, such as sound or metadata."""
+        if self._have_equal_bytes(name, other):
+            return True
+        if not self._are_equal(name, other) or any(one in self._damaged or one in self._partly_read for one in (name, other)):
+            return False
+        return bool(_unless_lost(has_only_the_same, self._videos[name], self._videos[other]))
+
     def completed(self, found: pd.DataFrame, against: set[str]) -> pd.DataFrame:
         """The pairs that a search has found, a table of PAIR_TYPES, with enough further ones to connect all equal files.
 
@@ -124,7 +135,7 @@ class FileJudge:
 
     def versions(self, name: str, other: str, shared: Shared) -> Versions:
         """What speaks against each of two duplicates."""
-        if self._bytes.get(name, name) == self._bytes.get(other, other):
+        if self._have_equal_bytes(name, other):
             return Version(), Version()
         versions = []
         for one, partner, version in zip((name, other), (other, name), self._judge.versions(name, other, shared)):

@@ -82,6 +82,7 @@ def duplicate_tables(
     reasons = set_aside | dict.fromkeys(keeping.kept_for.values(), BEST) | keeping.why_both | dropped
     conflicts = _conflicts(keeping, table)
     items["keep"] = ~items.index.isin(dropped.keys())
+    items["lossless"] = False  # until `vidmem duplicates` has compared all that belongs to a file
     items["group"] = [groups.get(name, "") for name in items.index]
     items["conflict"] = [conflicts.get(name, "") for name in items.index]
     with_unread = [joined(reasons.get(name), unread) for name, unread in zip(items.index, reasons_in(items))]
@@ -93,11 +94,9 @@ def duplicate_tables(
 def _conflicts(keeping: Keeping, pairs: pd.DataFrame) -> dict[str, str]:
     """Clip id -> in what it contradicts a kept duplicate, with the name of that one."""
     conflicts: dict[str, str] = {}
-    duplicates = pairs[pairs["relation"] == DUPLICATE]
-    for pair, both_stay in zip(duplicates.itertuples(), is_mainly(duplicates, Code.BOTH_STAY)):
-        for name, other, other_file in ((pair.id, pair.other_id, pair.other_file), (pair.other_id, pair.id, pair.file)):
-            is_direct = keeping.kept_for.get(name) == other or (name == pair.id and both_stay)
-            if is_direct and (kinds := keeping.conflicts(name, other)):
+    for pair in pairs[pairs["relation"] == DUPLICATE].itertuples():
+        if keeping.keeps(pair.id, pair.other_id) and (kinds := keeping.conflicts(pair.id, pair.other_id)):
+            for name, other_file in ((pair.id, pair.other_file), (pair.other_id, pair.file)):
                 conflicts.setdefault(name, f"its duplicate {other_file} differs in: {', '.join(kinds)}")
     return conflicts
 

@@ -12,8 +12,10 @@ FILES = Layout(
         "duplicates.txt, duplicates.json": "The printed summary, and [what `--json` prints](#duplicatesjson).",
         "duplicates.csv, pairs.csv, captions.csv, files.csv": "The tables of items, related pairs, shared captions and all "
         "files.",
-        "keep-all.txt": "Every file that must stay, including captions, masks, lists and archives.",
-        "delete.txt": "All other files: the dropped examples, with their captions and masks.",
+        "keep-all.txt": "The files of a clean copy, including captions, masks, lists and archives. It leaves out leaks and "
+        "worse versions.",
+        "delete.txt": "The files that can be [deleted without loss](../how-to/duplicates.md#delete-in-place), with their "
+        "captions and masks.",
         "keep.txt": "Only the videos and images to keep. Do not clean a folder by it.",
         "kept-lists/": "Your lists, such as `metadata.csv`, without the rows of dropped items. A list that needs no change is "
         "not there.",
@@ -47,7 +49,7 @@ ITEMS = Layout(
     {
         "file": "The item, as its folder or list names it.",
         "set": "`training` for the first set, or `against` for the other.",
-        "keep": "Whether the item stays. It is always true for the other set.",
+        "keep": "Whether a clean copy or a split has the item. It is always true for the other set.",
         "group": "The name of the kept file, for that file and for all that are dropped in its favour. A leak that is a "
         "duplicate shares a group with its partner in the other set. All other items have none.",
         "reason": "Why the item is dropped or kept, and what of it could not be compared.",
@@ -59,9 +61,11 @@ ITEMS = Layout(
         "id": "Its clip id, by which `pairs.csv` refers to it.",
         "example": "The [example](../how-to/duplicates.md#examples) that it is a part of, such as an image with its mask.",
         "label": "The class of that example, if it has one.",
-        "conflict": "What differs from its kept duplicate: the label, the caption or the annotation.",
+        "conflict": "What differs from its duplicate: the label, the caption or the annotation. Both are kept.",
         "reason_code": "The [codes](matches.md#reason-codes) of `reason`: `leak`, `not_compared` or `other`. An item of which "
         "only a part was not compared has `not_compared`, too.",
+        "lossless": "Whether the item is dropped, and is an exact copy of a kept one or was marked as its copy. Only such "
+        "items reach `delete.txt`.",
     },
 )
 PAIRS = Layout(
@@ -94,9 +98,10 @@ ALL_FILES = Layout(
     "A row for each file of the first set.",
     {
         "file": "Its path, relative to the folder of the set.",
-        "keep": "Whether it is in `keep-all.txt`. If not, it is in `delete.txt`, unless the other set links to it.",
+        "keep": "Whether it is in `keep-all.txt`.",
         "example": "The example that it belongs to, if any.",
-        "reason": "Why it can be deleted, or why it must stay. It is empty if the file simply belongs to a kept item.",
+        "reason": "Why it is left out, or why it must stay. It is empty if the file simply belongs to a kept item.",
+        "delete": "Whether it is in `delete.txt`.",
     },
 )
 ANSWER = Layout(

@@ -99,6 +99,19 @@ def examples(lines: list[str]) -> list[str]:
     return [f"  {line}" for line in (*lines[:EXAMPLES], *[f"and {len(lines) - EXAMPLES:,} more"] * (len(lines) > EXAMPLES))]
 
 
+def deletion_lines(items: pd.DataFrame) -> list[str]:
+    """What remains in a folder that is cleaned by delete.txt, given the table of duplicates.csv; no line if nothing."""
+    left = items[~items["keep"] & ~items["lossless"]]
+    counts = {"leak": int(left["leak"].sum()), "duplicate": int((~left["leak"]).sum())}
+    remaining = " and ".join(some(count, word) for word, count in counts.items() if count)
+    if not remaining:
+        return []
+    return [
+        f"Not in delete.txt, which takes only exact copies and marked pairs: {remaining}. A clean copy or a split has none.",
+        *examples([short_name(file, 50) for file in left.sort_values("leak", ascending=False, kind="stable")["file"]]),
+    ]
+
+
 def _why_to_review(pair: Mapping[str, Any]) -> str:
     """The reason of two duplicates names their files. That of two near duplicates, if they have one, does not."""
     reason = on_one_line(pair["reason"].removeprefix(BOTH_STAY), 200)
@@ -133,7 +146,7 @@ def _sentences(answer: Mapping[str, Any], dropped: Records) -> Iterator[str]:
     yield f"{title}: {answer['n_duplicates']:,} of {some(answer['n_items'], 'file')}. Keep {answer['n_keep']:,}."
     yield from examples([f"{short_name(one['file'], 50)}: {on_one_line(one['reason'], 90)}" for one in dropped])
     if conflicts := answer["conflicts"]:
-        yield f"Conflicts: {some(len(conflicts), 'duplicate')} with another label, caption or annotation. Check which is right."
+        yield f"Conflicts: {some(len(conflicts), 'duplicate')} with another label, caption or annotation. All stay: check them."
         yield from examples([f"{short_name(one['file'], 50)}: {on_one_line(one['conflict'], 120)}" for one in conflicts])
     if review := answer["review"]:
         yield f"To review: {some(len(review), 'pair')} of nearly identical files. Neither is dropped for the other."

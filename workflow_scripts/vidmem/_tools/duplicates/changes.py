@@ -21,8 +21,9 @@ def changes_of(undecided: Tables, decided: Tables) -> dict[str, list[dict[str, s
     files = decided.items.set_index("id")["file"]
     was, now = _list_of_each(undecided.items), _list_of_each(decided.items)
     moved = [name for name in now if was[name] != now[name]]
+    deletable = [{*tables.items.loc[tables.items["lossless"], "id"]} for tables in (undecided, decided)]
     return {
-        "changed_pairs": _changed_pairs(undecided.pairs, decided.pairs, set(moved)),
+        "changed_pairs": _changed_pairs(undecided.pairs, decided.pairs, {*moved, *(deletable[0] ^ deletable[1])}),
         "changed_files": [{"file": files[name], "was": was[name], "now": now[name]} for name in moved],
     }
 
@@ -34,7 +35,7 @@ def _list_of_each(items: pd.DataFrame) -> dict[str, str]:
 
 
 def _changed_pairs(undecided: pd.DataFrame, decided: pd.DataFrame, moved: set[str]) -> list[dict[str, str]]:
-    """The decided pairs that are overruled, or whose confirmation settles a doubt or moves one of their files."""
+    """The decided pairs that are overruled, or whose confirmation settles a doubt or moves one of their files to a list."""
     in_doubt = undecided[is_mainly(undecided, Code.BOTH_STAY)]
     doubts = set(map(frozenset, zip(in_doubt["id"], in_doubt["other_id"])))
     pairs = decided[is_decided(decided)].drop_duplicates(["id", "other_id"])

@@ -35,6 +35,11 @@ class Verdict(NamedTuple):
     reason: str
     is_of_other_set: bool = False
 
+    @property
+    def is_deletable(self) -> bool:
+        """Whether neither set needs the file."""
+        return not self.keep and not self.is_of_other_set
+
 
 def verdicts(examples: Examples, dropped: Mapping[str, str], other_files: Iterable[str] = ()) -> dict[str, Verdict]:
     """Name -> verdict, for every file on the disk. Only what serves dropped items alone may go.

@@ -8,7 +8,7 @@ from typing import Any
 
 import pandas as pd
 
-from ..._audit.decide.review import decided_pairs
+from ..._audit.decide.review import Decided, decided_pairs
 from ..._audit.keeping.file_judge import FileJudge
 from ..._audit.keeping.pair_judge import PairJudge, damaged_videos
 from ..._audit.keeping.tables import Tables, duplicate_tables
@@ -27,14 +27,15 @@ from ..._inputs.listing.corpus import list_corpus
 from ..._inputs.listing.examples.assembly import examples_of, parts_of
 from ..._run import paths
 from ..._weights.pinned import weights_in
-from .answer import answer_of
+from .answer import answer_of, deletion_lines
 from .changes import changes_of
 from .kept_files import save_kept_files
+from .lossless import lossless_items
 from .set_summary import example_lines, possible_pairs, recognized
 
 TABLE_FILES = Tables(paths.DUPLICATES(ending="csv").name, paths.DUPLICATE_PAIRS.name, paths.DUPLICATE_CAPTIONS.name)
 NUMBER_COLUMNS = ("seconds", "score", "start_s", "end_s", "other_start_s", "other_end_s", "repeats", "items")
-BOOLEAN_COLUMNS = ("keep", "leak")
+BOOLEAN_COLUMNS = ("keep", "leak", "lossless")
 SMALL_SCAN_NOTE = (
     "A first pass at a small size chose which files were compared. It can miss a copy that fills only a part of the frame, "
     "which was not measured here; --no-first-pass turns it off."
@@ -55,8 +56,14 @@ def save_duplicates(root: Path, config: Mapping[str, Any], corpus: Corpus, found
     judge = _judge(corpus, clips, listed, tuple(config["corpora"][corpus_name(config)]["size"]))
     found = judge.completed(found, set(clips.loc[clips["split"] == "heldout", "clip_id"]))
     parts = parts_of(listed.values(), sets)
-    tables = duplicate_tables(clips, found, judge, decided, parts)
-    undecided = duplicate_tables(clips, found, judge, parts=parts) if decided else tables
+
+    def tables_with(decisions: Decided) -> Tables:
+        chosen = duplicate_tables(clips, found, judge, decisions, parts)
+        is_lossless = chosen.items["id"].isin(lossless_items(chosen, sets, judge.is_exact_copy))
+        return chosen._replace(items=chosen.items.assign(lossless=is_lossless))
+
+    tables = tables_with(decided)
+    undecided = tables_with({}) if decided else tables
     for name, table in zip(TABLE_FILES, tables):
         save_csv(root / name, table)
     cleaned = [sets[source["name"]] for source in training_datasets(config) if source["name"] in sets]
@@ -68,7 +75,7 @@ def save_duplicates(root: Path, config: Mapping[str, Any], corpus: Corpus, found
     answer["examples"] = recognized(cleaned)
     if stored_preset(config) != config["descriptors"]["preset"]:
         answer["first_pass"] = {"descriptors": stored_preset(config)}
-    answer["summary"] = whole_summary(answer, tables.items)
+    answer["summary"] = [*whole_summary(answer, tables.items), *deletion_lines(tables.items)]
     save_json(paths.DUPLICATES.below(root, ending="json"), answer)
     save_text(paths.DUPLICATES.below(root, ending="txt"), "\n".join(answer["summary"]) + "\n")
     return tables

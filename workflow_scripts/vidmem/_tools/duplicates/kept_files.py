@@ -37,23 +37,25 @@ def save_kept_files(
     own = items[items["set"] == TRAINING]
     kept = {clip_id: _footage_lines(*listed[clip_id]) for clip_id in own.loc[own["keep"], "id"]}
     dropped = dict(zip(own.loc[~own["keep"], "id"], own.loc[~own["keep"], "reason"]))
+    lossless = {clip_id: dropped[clip_id] for clip_id in own.loc[own["lossless"], "id"]}
     rows = []
     shortened = []
-    of_other_set: set[str] = set()
     shutil.rmtree(paths.SHORTENED_LISTS.below(root), ignore_errors=True)
     for examples in sets:
         names = {item.source for item in examples.files.listed}
         others = {item.place.file for _, item in listed.values() if item.source not in names}
         found = verdicts(examples, dropped, others)
-        rows += [(name, keep, examples.example_of(name), reason) for name, (keep, reason, _) in found.items()]
-        of_other_set.update(name for name, verdict in found.items() if verdict.is_of_other_set)
+        in_place = found if lossless == dropped else verdicts(examples, lossless, others)
+        for name, verdict in found.items():
+            rows.append((name, verdict.keep, examples.example_of(name), verdict.reason, in_place[name].is_deletable))
         shortened += _save_lists(paths.SHORTENED_LISTS.below(root) / (min(names) if len(sets) > 1 else ""), examples, dropped)
     for clip_id in kept:
         if not any(clip_id in examples.parts for examples in sets):  # of a published layout, nothing is called deletable
             source, item = listed[clip_id]
-            rows.append((relative(item.place.file, _folder(source)), True, "", ""))
+            rows.append((relative(item.place.file, _folder(source)), True, "", "", False))
     needed = dict.fromkeys(name for name, keep, *_ in rows if keep)
-    deletable = [name for name, *_ in rows if name not in needed and name not in of_other_set]
+    staying = {name for name, *_, is_deletable in rows if not is_deletable}
+    deletable = [name for name, *_ in rows if name not in staying]
     _save_lines(paths.FILE_LIST.below(root, name="keep"), (line for lines in kept.values() for line in lines))
     _save_lines(paths.FILE_LIST.below(root, name="keep-all"), needed)
     _save_lines(paths.FILE_LIST.below(root, name="delete"), deletable)

@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import numpy as np
+import pandas as pd
 
 from ..._audit.footage.shared_footage import DUPLICATE, INTRO, OVERLAP, SCENE
 from ..._audit.keeping.tables import Tables
@@ -30,6 +31,12 @@ def _span_of(pair: Mapping[str, Any]) -> list[float]:
     start, end, other_start, other_end = np.nan_to_num(seconds).tolist()
     length = end - start
     return [other_start, start, length, (other_end - other_start) / length if length else 1.0]
+
+
+def _note_on(item: pd.Series) -> str:
+    """Why a row of duplicates.csv is kept or dropped, and whether deleting it may lose something."""
+    deletion = "" if item["keep"] or item["lossless"] else "not in delete.txt, which takes only exact copies and marked pairs"
+    return "; ".join(filter(None, (item["reason"], item["conflict"], deletion)))
 
 
 def _has_files(pair: Mapping[str, Any]) -> bool:
@@ -58,7 +65,7 @@ def duplicates_page(
         sides = [
             {"name": (item := items.loc[name])["file"], "caption": item["caption"], "content": contents.get(name),
              "role": "other set" if item["set"] != "training" else "keep" if item["keep"] else "drop",
-             "note": "; ".join(filter(None, (item["reason"], item["conflict"])))}
+             "note": _note_on(item)}
             | sources.describe(videos.get(name)) for name in names
         ]  # fmt: skip
         pairs.append({

@@ -133,9 +133,7 @@ def _chosen(
 
 
 def _search_lines(duplicates: dict[str, Any], tables: Tables, examples: Examples, uncounted: set[str]) -> list[str]:
-    """The summary of duplicates.json, without the items that a split does not count."""
-    if not uncounted:
-        return duplicates["summary"]
+    """The summary of duplicates.json, without the items that a split does not count, and without the lines on deleting."""
     items = tables.items[~tables.items["id"].isin(uncounted)]
     answer = duplicates | answer_of(tables._replace(items=items), duplicates["search"], duplicates)
     return whole_summary(answer | {"examples": recognized([examples], uncounted)}, items)

@@ -82,7 +82,7 @@ def _page(run: Run) -> str:
         lines[1:2] = json.loads(page.with_suffix(".json").read_text(encoding="utf-8")).get("details", lines[1:2])
     if name == "duplicates":  # these lists have the held-out files of a split, too
         lines.append(f"Files to keep: {paths.FILE_LIST.at(root, name='keep-all')} (keep.txt has only the videos and images)")
-        lines.append(f"Files to delete: {paths.FILE_LIST.at(root, name='delete')}")
+        lines.append(f"Files that can be deleted without loss: {paths.FILE_LIST.at(root, name='delete')}")
         if paths.SHORTENED_LISTS.below(root).is_dir():
             lines.append(f"Your lists without the dropped rows: {paths.SHORTENED_LISTS.at(root)}")
     if name in ("duplicates", "split"):

@@ -26,7 +26,7 @@ from __future__ import annotations
 import os
 import posixpath
 from collections import Counter, defaultdict
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache
 from itertools import takewhile
@@ -145,6 +145,15 @@ class Examples:
     def general_rows(self, name: str) -> set[int]:
         """Numbers of the rows of a list that are about no example, such as comments or COCO's categories."""
         return {number for number in range(len(self.lists[name].mentions)) if not self._needed_by_row(name, number)}
+
+    def listed_cells(self) -> Iterator[tuple[str, set[str], set[tuple[str, str]]]]:
+        """Yield for each row of a list: the list's name, the clip ids of the row's items, and its cells that name no file."""
+        for name, listed in self.lists.items():
+            for number, (row, mentions) in enumerate(zip(listed.table.rows, listed.mentions)):
+                files = [file for mention in mentions for file in mention.names]
+                footage = [file for file in files if file not in self.owners]
+                clip_ids = self._stated_by_row(name, number) or self.items_of(footage or files)
+                yield name, clip_ids, {*row} - {(mention.column, mention.text) for mention in mentions}
 
     def example_of(self, name: str) -> str:
         """The example of a file; '' if it is of none, or of several."""
