@@ -42,3 +42,14 @@ def test_the_answer_is_inconclusive_and_says_what_was_compared(tmp_path, weights
     content = json.loads((tmp_path / "results/mine/content.json").read_text())["models"]["made"]["content"]
     assert (content["answer"], content["rule"]) == ("inconclusive", "unsearched_seconds")
     assert f"of 5.0 {words}" in " ".join(ended.stdout.split())
+
+
+@slow
+def test_seconds_beyond_the_limit_fail_a_search_for_duplicates_and_a_broken_file_does_not(tmp_path, weights):
+    (tmp_path / "results").mkdir()
+    (tmp_path / "results/weights").symlink_to(weights)
+    write(tmp_path / "clips/a.mp4", seconds("one", 0, 4))
+    write(tmp_path / "clips/b.mp4", seconds("other", 0, 1))
+    (tmp_path / "clips/empty.mp4").touch()
+    words = ["duplicates", "clips", "--cores", "1", "--fail-on-leaks", "--config", "descriptors={preset: sscd-128}"]
+    assert [command(tmp_path, *words, *more).returncode for more in ([], ["longest_video_s=2"])] == [0, 3]

@@ -189,7 +189,7 @@ def _has_unexamined_footage(duplicates: Mapping[str, Any]) -> bool:
     from .._base.clip_table import USABLE
 
     items = duplicates["not_compared"]
-    if duplicates["pairs_not_compared"] or any(item.get("unread") for item in items):
+    if duplicates["pairs_not_compared"] or any(item["unread"] for item in items):
         return True
     broken = [item["set"] for item in items if item["status"] not in USABLE]
     n_first = broken.count("training")

@@ -4,14 +4,15 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 import numpy as np
 import pandas as pd
 
 from ..._base.clip_table import is_usable
-from ..._base.reasons import Code, Reason, is_mainly, joined, reason_columns, reasons_in
+from ..._base.reasons import Code, Reason, code_of, is_mainly, joined, reason_columns, reasons_in
 from ..._inputs.datasets.items.roles import SIDE_FILES
+from ..._inputs.datasets.recording import SLACK_S
 from ..._inputs.listing.examples.assembly import Part
 from ..._records.outputs.duplicates import ITEMS, PAIRS
 from ..decide.review import Decided
@@ -106,7 +107,7 @@ def _items(clips: pd.DataFrame) -> pd.DataFrame:
     clips = clips[is_usable(clips) | ~is_mainly(clips, *SIDE_FILES)].drop_duplicates("clip_id")
     about = [*map(json.loads, clips["provenance"])]
     seconds = [one.get("seconds", {}) for one in about]
-    unread = zip(is_usable(clips), (one.get("why") for one in seconds), clips["reason"])
+    unread = zip(is_usable(clips), seconds, reasons_in(clips))
     columns = {
         "file": [one.get("file", name) for name, one in zip(clips["clip_id"], about)],
         "set": np.where(clips["split"] == "heldout", AGAINST, TRAINING),
@@ -118,11 +119,18 @@ def _items(clips: pd.DataFrame) -> pd.DataFrame:
     return pd.DataFrame(columns, pd.Index(clips["clip_id"], name="id"))
 
 
-def _why_not_compared(is_read: bool, why_in_part: str | None, reason: str) -> str:
-    """Why an item, or a part of it, was not compared; '' if all of it was."""
+def _why_not_compared(is_read: bool, seconds: Mapping[str, Any], reason: str) -> str:
+    """Why an item, or a part of it, was not compared; '' if all of it was. The code UNREAD tells intact footage from damage."""
     if not is_read:
-        return Reason(Code.NOT_COMPARED, f"not compared: {reason}")
-    return Reason(Code.NOT_COMPARED, f"only partly compared: {why_in_part}") if why_in_part else ""
+        is_intact = code_of(reason) is Code.UNREAD
+        text = f"not compared: {reason}"
+    elif seconds.get("why"):
+        # A video that states no length has only the seconds that were read, even if the limit has cut it off.
+        is_intact = not seconds["lost"] or seconds["compared"] + seconds["lost"] < seconds["present"] - SLACK_S
+        text = f"only partly compared: {seconds['why']}"
+    else:
+        return ""
+    return Reason((Code.NOT_COMPARED, Code.UNREAD) if is_intact else Code.NOT_COMPARED, text)
 
 
 def _pairs(found: pd.DataFrame, items: pd.DataFrame) -> pd.DataFrame:

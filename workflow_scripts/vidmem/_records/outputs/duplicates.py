@@ -63,7 +63,7 @@ ITEMS = Layout(
         "label": "The class of that example, if it has one.",
         "conflict": "What differs from its duplicate: the label, the caption or the annotation. Both are kept.",
         "reason_code": "The [codes](matches.md#reason-codes) of `reason`: `leak`, `not_compared` or `other`. An item of which "
-        "only a part was not compared has `not_compared`, too.",
+        "only a part was not compared has `not_compared`, too. `unread` follows it if the footage is not damaged.",
         "lossless": "Whether the item is dropped, and is an exact copy of a kept one or was marked as its copy. Only such "
         "items reach `delete.txt`.",
     },
@@ -128,7 +128,8 @@ ANSWER = Layout(
         "conflicts": "Duplicates that contradict each other, with `file`, `keep`, `label`, `caption` and `conflict`.",
         "captions": "The rows of `captions.csv`.",
         "repeats": "Folders whose items a trainer repeats, with `folder`, `repeats` and the number of `items`.",
-        "not_compared": "Items that were not read, or only in part, with `file`, `set`, `status` and `reason`.",
+        "not_compared": "Items that were not read, or only in part, with `file`, `set`, `status` and `reason`. `unread` is "
+        "true if the item may hold intact footage that was not read, and false if it is only damaged.",
         "pairs_not_compared": "Similar pairs whose files could not be read again for the test.",
         "examples": "What was recognized. It has the `count` of examples, and the `lists` that name them. It also counts their "
         "`parts`, `sidecars` and `labels`, and what is `set_aside`, by name.",

@@ -40,6 +40,7 @@ def answer_of(tables: Tables, search: str, changes: Mapping[str, Any] = MappingP
     repeated = training[training["repeats"] > 1]
     folders = repeated.groupby([[str(PurePosixPath(file).parent) for file in repeated["file"]], "repeats"]).size()
     overlaps = pairs[(pairs["relation"] == OVERLAP) & ~pairs["leak"]]
+    lacking = items[mentions(items, Code.NOT_COMPARED)]
     answer = {
         "n_items": len(training), "n_against": len(items) - len(training), "n_keep": int(training["keep"].sum()),
         "n_duplicates": int((~training["keep"] & ~training["leak"]).sum()), "n_leaks": int(training["leak"].sum()),
@@ -50,7 +51,7 @@ def answer_of(tables: Tables, search: str, changes: Mapping[str, Any] = MappingP
         "overlaps": _records(overlaps), "leaks": _records(pairs[pairs["leak"]]),
         "captions": _records(captions),
         "repeats": [{"folder": name, "repeats": int(times), "items": int(count)} for (name, times), count in folders.items()],
-        "not_compared": _records(items.loc[mentions(items, Code.NOT_COMPARED), ["file", "set", "status", "reason"]]),
+        "not_compared": _records(lacking[["file", "set", "status", "reason"]].assign(unread=mentions(lacking, Code.UNREAD))),
         "decided": _records(decided),
         "pairs_not_compared": _records(pairs[pairs["relation"] == NOT_COMPARED]),
     }  # fmt: skip
