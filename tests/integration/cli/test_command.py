@@ -156,6 +156,12 @@ def test_other_inconclusive_answers_fail_only_the_option_that_asks(status_of, ru
     assert statuses == [3 * n_copies, 0, 3]
 
 
+def test_a_verified_copy_fails_although_its_name_has_left_it_out(status_of, capsys):
+    stored = audit_with({"answer": "inconclusive", "rule": "rests_on_guess", "verified": {"n": 0, "n_set_aside": 2}})
+    assert [status_of(stored, f"--fail-on-{what}") for what in ("copies", "memorized")] == [3, 0]
+    assert "--include" in capsys.readouterr().err
+
+
 @pytest.mark.parametrize("option", ["--fail-on-copies", "--fail-on-leaks"])
 @pytest.mark.parametrize(
     ("items", "pairs", "expected"),

@@ -244,14 +244,19 @@ def _has_failed(given: Namespace, root: Path) -> bool:
 
 def _fails_in_doubt(given: Namespace, verdict: Verdict) -> bool:
     """Whether an option fails an audit for what it leaves open. Each fails on what was not examined, and says what that is."""
-    from .._report.unexamined import why_unexamined
+    from .._report.unexamined import set_aside_copies, why_unexamined
 
     if not (given.fail_on_copies or given.fail_on_memorized or given.fail_on_inconclusive):
         return False
-    unexamined = {name: why for name, model in verdict["models"].items() if (why := why_unexamined(verdict, model))}
-    for name, why in unexamined.items():
-        print(f"The exit status is {COPIES_FOUND}, because {name} was not fully examined: {'; '.join(why)}.", file=sys.stderr)
-    return bool(unexamined) or (given.fail_on_inconclusive and _is_inconclusive(verdict["models"].values()))
+    reasons = []
+    for name, model in verdict["models"].items():
+        if unexamined := why_unexamined(verdict, model):
+            reasons.append(f"{name} was not fully examined: {'; '.join(unexamined)}")
+        if given.fail_on_copies and (copies := set_aside_copies(model)):
+            reasons.append(f"of {name}: {copies}")
+    for reason in reasons:
+        print(f"The exit status is {COPIES_FOUND}, because {reason}.", file=sys.stderr)
+    return bool(reasons) or (given.fail_on_inconclusive and _is_inconclusive(verdict["models"].values()))
 
 
 def _is_inconclusive(models: Iterable[ModelVerdict]) -> bool:

@@ -6,6 +6,7 @@ The answer names only the first rule that applies. So these functions read the f
 from __future__ import annotations
 
 from .._audit.decide.answers import AnswerRule, lacking_parts
+from .._audit.decide.guesses import SET_ASIDE_REMEDY
 from .._audit.decide.recall import Recall
 from .._audit.decide.rules import no_score
 from .._base.text import some
@@ -34,6 +35,17 @@ def why_examination_failed(verdict: Verdict, model: ModelVerdict, kind: Kind) ->
     if (recall := Recall.stated_in(content)).is_low:
         reasons.append(f"the search by content failed its self-test, and found {recall.found} of {recall.n} edited copies")
     return reasons
+
+
+def set_aside_copies(model: ModelVerdict) -> str:
+    """The verified copies that count nowhere because of their names, with the remedy; '' without any."""
+    count = model["content"]["verified"].get("n_set_aside") if "verified" in model["content"] else None
+    if not count:
+        return ""
+    files = (
+        f"{some(count, 'file')} left out of the samples by name {'is a verified copy' if count == 1 else 'are verified copies'}"
+    )
+    return f"{files}. {SET_ASIDE_REMEDY.removesuffix('.')}"
 
 
 def missing_parts(verdict: Verdict, model: ModelVerdict) -> list[str]:

@@ -300,3 +300,9 @@ def test_an_answer_that_rests_on_a_guess_neither_passes_nor_excuses_copies(kind)
     assert "--first-frames none" in why_missing(guessed, settled)
     with pytest.raises(VidmemError, match="--first-frames none"):
         why_missing(settled, guessed)
+
+
+def test_copies_that_a_name_has_left_out_fail_a_model_that_is_memorized_anyway():
+    now, before = (audited("replays", "a", copies="a") for _ in range(2))
+    model_of(now)["content"]["verified"]["n_set_aside"] = 1
+    assert "--include" in why_missing(now, before)

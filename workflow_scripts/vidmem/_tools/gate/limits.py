@@ -18,7 +18,7 @@ from ..._metrics.registry import KINDS, REGIONS
 from ..._records.values import Kind
 from ..._records.verdict import ModelVerdict, Verdict
 from ..._report.no_threshold import why_no_threshold
-from ..._report.unexamined import missing_parts, unread_parts, why_examination_failed
+from ..._report.unexamined import missing_parts, set_aside_copies, unread_parts, why_examination_failed
 from .rows import NOT_DEFINED, gate_row
 
 LIMITS: dict[str, tuple[Kind, Literal["memorized", "share", "high"]]] = {
@@ -60,6 +60,8 @@ def _why_undecided(model: ModelVerdict) -> list[str]:
     answers = (model[kind] for kind in (*KINDS, REGIONS) if kind in model)
     if guessed := next((found for found in answers if found.get("rule") == rests_on_guess.__name__), None):
         reasons.append(f"{guessed['reason']}. {guessed['remedy'].removesuffix('.')}")
+    elif copies := set_aside_copies(model):  # they change no answer that is memorized anyway, but may be new
+        reasons.append(copies)
     return reasons
 
 
