@@ -760,6 +760,8 @@ $defs:
       generated: {$ref: '#/$defs/SideCoverage', description: That of the samples.}
       part: {$ref: '#/$defs/SearchedPart', description: 'Present if `fraction` or `repeated_captions` left training items out.
           All answers, rates and other counts are then about this part alone.'}
+      loader: {type: string, description: Present if the training data came from a loader in Python that may give a training more
+          than was read. It says why.}
       baseline_s: {type: number, description: Mean length of the negatives of whole videos.}
       sha256: {type: string, description: Hash of the fingerprints of the corpus's files.}
       recall: {$ref: '#/$defs/KeyframeRecall', description: What the search by keyframes loses against a dense scan.}

@@ -1,5 +1,7 @@
 """Tensors for vidmem.Memorization: of four samples, the first two copy training images."""
 
+import math
+
 import numpy as np
 import torch
 
@@ -10,6 +12,11 @@ OPTIONS = {"descriptor": "sscd-128", "progress": False, "device": "cpu"}
 
 def as_tensor(images):
     return torch.from_numpy(np.stack(images)).permute(0, 3, 1, 2) / 255
+
+
+def defined(metrics):
+    """The numbers of `compute` that `Result.metrics` has, too."""
+    return {key: value for key, value in metrics.items() if not math.isnan(value)}
 
 
 TRAINING, HELD_OUT, SAMPLES = (

@@ -13,7 +13,7 @@ import torch
 import torch.distributed as distributed
 
 import vidmem
-from metric_data import HELD_OUT, OPTIONS, SAMPLES, TRAINING
+from metric_data import HELD_OUT, OPTIONS, SAMPLES, TRAINING, defined
 
 
 def outcome(metric, *batches):
@@ -21,7 +21,7 @@ def outcome(metric, *batches):
     for batch in batches:
         metric.update(batch)
     try:
-        return metric.compute()
+        return defined(metric.compute())
     except vidmem.VidmemError as error:
         return str(error)
 
@@ -94,7 +94,7 @@ def in_lightning(rank, folder):
         accelerator="cpu", devices=2, strategy="ddp", max_epochs=2, logger=logger, default_root_dir=folder, **quiet
     )
     trainer.fit(Model(loader), loader, torch.utils.data.DataLoader(range(4)))
-    return {name: value.item() for name, value in trainer.callback_metrics.items()}
+    return defined({name: value.item() for name, value in trainer.callback_metrics.items()})
 
 
 if __name__ == "__main__":

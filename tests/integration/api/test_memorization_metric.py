@@ -1,11 +1,14 @@
 """vidmem.Memorization gives the numbers of a scan, however its samples arrive, and reads the training data once."""
 
 import copy
+import itertools
 import json
+import math
 import pickle
 import random
 import re
 import shutil
+import warnings
 
 import numpy as np
 import pytest
@@ -14,13 +17,15 @@ from huggingface_hub import ModelCard
 from PIL import Image
 
 import vidmem
-from metric_data import HELD_OUT, OPTIONS, SAMPLES, TRAINING, as_tensor
+from metric_data import HELD_OUT, OPTIONS, SAMPLES, TRAINING, as_tensor, defined
 from photographs import photograph
 from refusals import refused
 from vidmem._api.held_samples import HeldSamples
 from vidmem._audit import steps
 
 ANSWER, MEMORIZED, N_SAMPLES = (f"memorization/{name}" for name in ("answer", "memorized_rate", "n_samples"))
+N_FAILED = "memorization/n_failed"
+NOISE = 3 * torch.randn(30, 3, 64, 64, generator=torch.Generator().manual_seed(0))
 
 
 @pytest.fixture(scope="module")
@@ -72,7 +77,7 @@ def test_the_numbers_are_those_of_a_scan_however_the_samples_are_batched(metric,
         metric.reset()
         for batch in batches:
             metric.update(batch)
-        assert metric.compute() == scanned.metrics
+        assert defined(metric.compute()) == scanned.metrics
         assert "--sample-names" not in str(metric.result)
 
 
@@ -96,7 +101,7 @@ def test_later_evaluations_neither_read_nor_calibrate_again(metric, monkeypatch)
     metric.update(SAMPLES * torch.nan)
     with pytest.warns(UserWarning, match="no rates"):
         diverged = metric.compute()
-    assert (diverged[ANSWER], diverged[N_SAMPLES], MEMORIZED in diverged) == (1, 0, False)
+    assert (diverged[ANSWER], diverged[N_SAMPLES], math.isnan(diverged[MEMORIZED])) == (1, 0, True)
     metric.reset()
     metric.update(SAMPLES)
     assert (metric.compute()[MEMORIZED], reads, calibrations) == (0.5, [], [])
@@ -123,13 +128,46 @@ def test_samples_count_as_they_were_at_their_update(metric, tmp_path):
     assert len(metric.result.copies) == 2
 
 
+def test_the_keys_are_the_same_whatever_the_samples_are(metric):
+    found = []
+    for batches in ([SAMPLES], [], [SAMPLES * torch.nan], [NOISE], [torch.zeros_like(SAMPLES)]):
+        metric.reset()
+        for batch in batches:
+            metric.update(batch)
+        with warnings.catch_warnings(action="ignore"):
+            found.append(metric.compute())
+    assert all(list(metrics) == list(found[0]) for metrics in found)
+    assert math.isnan(found[0]["memorization/motion_flagged_rate"])
+    assert [metrics[N_FAILED] for metrics in found] == [0, 0, 4, 30, 4]
+    assert not [key for metrics in found[1:] for key in defined(metrics) if "rate" in key]
+
+
+@pytest.mark.parametrize("shape", [(30, 3, 64, 64), (5, 6, 3, 64, 64)])
+def test_each_sample_of_an_unread_batch_has_failed(metric, shape):
+    metric.update(NOISE.reshape(shape))
+    metric.update(SAMPLES)
+    metrics = metric.compute()
+    assert (metrics[N_SAMPLES], metrics[N_FAILED]) == (4, shape[0])
+    assert metric.result.verdict["models"]["generated"]["coverage"]["generated"]["n_unread"] == 1
+
+
+def test_against_images_a_batch_of_alike_images_is_no_video(metric):
+    wide = photograph(7, 96)
+    batch = as_tensor([wide[16:80, shift : shift + 64] for shift in range(8)])
+    for count in (8, 16):
+        metric.update(batch)
+        assert metric.compute()[N_SAMPLES] == count
+    assert vidmem.scan(TRAINING, batch, **OPTIONS).metrics[N_SAMPLES] == 8
+    assert vidmem.scan(TRAINING, batch, generated_axes="TCHW", **OPTIONS).metrics[N_SAMPLES] == 1
+
+
 def test_each_sample_of_a_diverged_batch_has_failed(metric):
     batches = SAMPLES[2:], SAMPLES * torch.nan
     for batch in batches:
         metric.update(batch)
     metrics = metric.compute()
-    assert (metrics[N_SAMPLES], metrics["memorization/n_failed"]) == (2, 4)
-    assert metrics == vidmem.scan(TRAINING, torch.cat(batches), HELD_OUT, **OPTIONS).metrics
+    assert (metrics[N_SAMPLES], metrics[N_FAILED]) == (2, 4)
+    assert defined(metrics) == vidmem.scan(TRAINING, torch.cat(batches), HELD_OUT, **OPTIONS).metrics
 
 
 def test_a_folder_that_is_given_twice_counts_once(metric, tmp_path):
@@ -157,7 +195,7 @@ def test_no_samples_are_no_approval(metric):
     for empty in (SAMPLES[:0], []):
         metric.update(empty)
     with pytest.warns(UserWarning, match="no samples"):
-        assert metric.compute() == {ANSWER: 1, N_SAMPLES: 0}
+        assert defined(metric.compute()) == {ANSWER: 1, N_SAMPLES: 0, N_FAILED: 0}
 
 
 def test_a_failed_evaluation_leaves_no_earlier_result_and_spoils_no_later_one(metric, tmp_path):
@@ -193,7 +231,7 @@ def test_videos_after_images_get_the_numbers_of_a_scan(weights):
     metric.reset()
     metric.update(as_tensor(video)[None])
     metrics = metric.compute()
-    assert metrics == vidmem.scan(training, as_tensor(video)[None], **OPTIONS).metrics
+    assert defined(metrics) == vidmem.scan(training, as_tensor(video)[None], **OPTIONS).metrics
     assert metrics[MEMORIZED] == 1
 
 
@@ -216,9 +254,31 @@ def test_the_training_keeps_its_random_numbers(weights):
     assert states() == before
 
 
+def test_random_crops_clear_no_model_and_their_copies_count(weights):
+    class Crops(torch.utils.data.Dataset):
+        def __len__(self):
+            return len(TRAINING)
+
+        def __getitem__(self, number):
+            left = next(lefts)
+            return TRAINING[number, :, :, left : left + 56]
+
+    lefts = itertools.chain([0] * 4, itertools.repeat(8))
+    metric = vidmem.Memorization(torch.utils.data.DataLoader(Crops(), 2), HELD_OUT, **OPTIONS)
+    metric.update(SAMPLES[2:])
+    assert metric.compute()[ANSWER] == 1
+    model = metric.result.verdict["models"]["generated"]
+    assert model["content"]["rule"] == "unsearched_seconds"
+    assert "files" in model["content"]["remedy"]
+    assert "each time" in model["coverage"]["loader"]
+    metric.update(SAMPLES[:2, :, :, :56])
+    assert metric.compute()[ANSWER] == 2
+
+
 def test_wrong_arguments_are_refused_before_the_training(tmp_path):
     refused(lambda: vidmem.Memorization(tmp_path / "gone"), "gone")
     refused(lambda: vidmem.Memorization(TRAINING, tmp_path), str(tmp_path), "held-out")
+    refused(lambda: vidmem.Memorization(itertools.cycle(TRAINING)), "endless", "training")
     refused(lambda: vidmem.Memorization(None), "NoneType")
     refused(lambda: vidmem.Memorization(TRAINING, heldout=tmp_path), "heldout")
     refused(lambda: vidmem.Memorization(TRAINING, device="tpu"), "tpu")

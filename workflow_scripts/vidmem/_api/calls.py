@@ -120,6 +120,7 @@ def scan(
             Any iterable of what `compare` takes does as well, such as a generator, a Series of paths or a DataLoader.
             The keys of a dictionary name its items. A list of PIL images is so many images.
             Training data may also be a Parquet file, or a list of files, segments or episodes.
+            For what a loader must give, see docs/reference/api.md#loaders.
         held_out: real videos or images that the model never saw, in the same forms. They give the baseline.
         content_threshold, motion_threshold: None to calibrate them on real clips.
         fps, descriptor, cache, weights: see `compare`.
@@ -154,8 +155,9 @@ def scan(
     with _kept_after_success() as owner:
         root = Path(owner.name)
         sides = {name: side_keys(name, value, reading, root) for name, value in given.items()}
-        audit = scan_audit(sides, options, root, on_gpu)
-        settle_audit(audit, progress, is_in_memory(sides[SAMPLES], root))
+        in_memory = is_in_memory(sides[SAMPLES], root)
+        audit = scan_audit(sides, options, root, on_gpu, in_memory)
+        settle_audit(audit, progress, in_memory)
         samples = listed_samples(audit)
         with _opened(audit, progress, cache, weights, on_gpu) as run:
             steps.audit(run, samples)

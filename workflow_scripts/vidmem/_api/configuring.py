@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import os
 import sys
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, fields
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -13,22 +14,25 @@ from .._audit.extract.encoder_sources import name_of
 from .._base.levels import keys_of_side
 from .._config.audit import Audit
 from .._config.completion import over_preset
-from .._config.coverage import why_not_whole
+from .._config.coverage import LOADER_DOUBT, why_not_whole
 from .._config.descriptors import AUTO_ON_GPU
+from .._inputs.datasets.layouts import is_still
 from .._inputs.listing.samples.first_frames import checked_folder
 from .._inputs.listing.samples.listing import list_made
 from .._inputs.listing.source_names import AUTO, CHOICES
 from .._inputs.listing.trainers.sample_names import NONE, read_sample_names
+from .._inputs.setup.data_defaults import training_items
 from .._inputs.setup.first_pass import with_chosen_first_pass
-from .._inputs.setup.folder_audit import audit_of, checked_labels, completed_config
+from .._inputs.setup.folder_audit import audit_of, checked_labels, completed_config, with_source_keys
 from .._inputs.setup.inventory import inventory
 from .._inputs.setup.sides import add_keys, settle
 from .._inputs.setup.training_sources import source_lines
 from .._inputs.setup.training_steps import check_sample_names, sample_names_key
 from .._metrics.registry import metrics_of
 from ..errors import VidmemError
-from .inputs import APART, many_items, real_items, whole_array
+from .inputs import APART, many_items, whole_array
 from .python_objects import is_array, without_labels
+from .real_data import real_items
 from .spelling import Descriptor
 
 SAMPLES = "generated"
@@ -84,10 +88,14 @@ def side_keys(name: str, value: Any, reading: Mapping[str, Any], parent: Path) -
     """The keys of the side 'training', 'held-out' or SAMPLES. Items in memory are stored in the new folder `parent / name`."""
     stated = keys_of_side(reading, name)
     value = without_labels(value)
-    keys_of = many_items if name == SAMPLES else real_items
+    keys_of: Callable[[Any, Path], Keys] = (
+        many_items if name == SAMPLES else partial(real_items, is_searched=name == "training")
+    )
     if "axes" in stated and is_array(value):
         keys_of = whole_array
     keys = keys_of(value, parent / name) | stated
+    if LOADER_DOUBT in keys:
+        print(f"The training data may be searched only in part, because {keys[LOADER_DOUBT]}. Give its files.", file=sys.stderr)
     is_apart = keys.get("include") == APART["include"]  # items in memory are stored with a further axis
     if is_apart and keys.pop("axes", None):
         print(f"axes= does not apply to {name}, whose items were given one by one. Give one array.", file=sys.stderr)
@@ -100,8 +108,11 @@ def is_in_memory(keys: Keys, parent: Path) -> bool:
     return folder.parent == parent and not any(path.is_symlink() for path in folder.rglob("*"))
 
 
-def scan_audit(sides: Mapping[str, Keys], options: ScanOptions, folder: Path, on_gpu: bool) -> Audit:
+def scan_audit(sides: Mapping[str, Keys], options: ScanOptions, folder: Path, on_gpu: bool, in_memory: bool = False) -> Audit:
     """The audit of some sides under the options of `scan`, before `settle_audit`. Its results lie in a folder.
+
+    Args:
+        in_memory: whether all samples were in memory. Against training images, a batch of them is then never one video.
 
     Raises:
         VidmemError: an option or a key is wrong.
@@ -111,11 +122,24 @@ def scan_audit(sides: Mapping[str, Keys], options: ScanOptions, folder: Path, on
     if options.first_frames is not None:
         first_frames = os.path.abspath(checked_folder(options.first_frames))
         sides = {**sides, SAMPLES: sides[SAMPLES] | {"first_frames": first_frames}}
+    training = dict(sides["training"])
+    doubt = training.pop(LOADER_DOUBT, "")
+    sides = {**sides, "training": training}
+    if in_memory and "sequences" not in sides[SAMPLES] and _has_only_training_images(sides):
+        sides = {**sides, SAMPLES: sides[SAMPLES] | {"sequences": "never"}}
     thresholds = options.content_threshold, options.motion_threshold
     audit = audit_in(folder, sides, options.fps, descriptor, *thresholds, further=further)
+    if doubt:
+        audit.config["corpora"]["training"][LOADER_DOUBT] = doubt
     audit.config["labels"] |= labels_setting(options.labels)
     audit.config.update(training_sources(options.sources) | sample_names_key(options.sample_names))
     return audit
+
+
+def _has_only_training_images(sides: Mapping[str, Keys]) -> bool:
+    real = {name: keys for name, keys in sides.items() if name != SAMPLES}
+    sources = with_source_keys("scan", real, {SAMPLES: sides[SAMPLES]})["corpora"]["training"]["sources"]
+    return all(map(is_still, training_items(sources, [])))
 
 
 def settle_audit(audit: Audit, progress: bool, has_made_up_names: bool) -> None:

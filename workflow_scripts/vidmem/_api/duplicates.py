@@ -40,8 +40,8 @@ from .._tools.split.side_names import SIDES
 from ..errors import VidmemError
 from .configuring import labels_setting, training_sources
 from .in_process import choose_descriptor, has_gpu, open_in_process, working
-from .inputs import real_items
 from .python_objects import is_path
+from .real_data import real_items
 from .spelling import Descriptor, takes_descriptor
 
 

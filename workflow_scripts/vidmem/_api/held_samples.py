@@ -15,10 +15,11 @@ from .configuring import SAMPLES, Keys, is_in_memory, side_keys
 
 
 class Batch(NamedTuple):
-    """The samples of one update: the keys by which they are read, and whether we have named their files or folders."""
+    """The samples of one update: their keys, whether we have named their files or folders, and whether all were in memory."""
 
     keys: Keys
     has_made_up_names: bool
+    was_in_memory: bool
 
     @property
     def path(self) -> Path:
@@ -52,7 +53,8 @@ class HeldSamples:
         """Store what `scan` takes as samples. After an error, nothing of them is held."""
         parent = _emptied(self._folder / f"own/{len(self._batches)}")
         keys = side_keys(SAMPLES, samples, self._reading, parent)
-        batch = Batch(keys, is_in_memory(keys, parent))
+        in_memory = is_in_memory(keys, parent)
+        batch = Batch(keys, has_made_up_names=in_memory, was_in_memory=in_memory)
         _copy_linked_files(parent)
         if batch not in self._batches:  # a folder of the user, which is read only later
             self._batches.append(batch)
@@ -87,7 +89,8 @@ class HeldSamples:
             stand_in(batch.path, link)
         first, *others = batches.values()
         shared = {key: value for key, value in first.keys.items() if all(other.keys.get(key) == value for other in others)}
-        return Batch(shared | {"path": str(folder)}, has_made_up_names=True)
+        in_memory = all(batch.was_in_memory for batch in batches.values())
+        return Batch(shared | {"path": str(folder)}, has_made_up_names=True, was_in_memory=in_memory)
 
     def _stored(self, sent: Iterable[tuple[int, SentFile]]) -> dict[str, Batch]:
         """Write the files of other ranks in place of those that they sent before, and return their batches by name.

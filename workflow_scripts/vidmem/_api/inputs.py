@@ -20,9 +20,9 @@ import os
 import shutil
 import sys
 from collections import defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Generator, Mapping, Sequence
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 import numpy as np
 from PIL import Image, ImageSequence
@@ -32,14 +32,13 @@ from .._base.machine.faults import raise_if_machine_fault
 from .._base.machine.system import WINDOWS, legal_name, stand_in
 from .._inputs.datasets.items.item import IMAGE_SUFFIXES
 from .._inputs.listing.folders.tree import is_hidden, is_packed
-from .._inputs.setup.given_paths import file_around, is_dataset, part_of_file
+from .._inputs.setup.given_paths import file_around, part_of_file
 from .._inputs.video.files import File, open_content
 from .._inputs.video.further_images import has_further_images
 from .._inputs.video.images import is_deep, open_picture
 from .._inputs.video.tiff_pages import stack_of
 from ..errors import VidmemError
 from .array_files import dtype_of, needing_room, save_array
-from .loaders import whole_loader
 from .python_objects import is_array, is_collection, is_path, items_in, pixels_in, samples_in
 
 FORMS = "a path, an array, a PIL image, a list of frames, or the output of a diffusers pipeline"
@@ -47,6 +46,14 @@ APART = {"include": ["*"], "sequences": "never", "repeats": False}
 """Keys of a folder that was filled here. Each of its files is an item, whatever its name is."""
 ANIMATED = {"GIF": ".gif", "PNG": ".png", "WEBP": ".webp", "AVIF": ".avif"}
 """Format of Pillow whose frames are a video -> ending of its files. The pages of a TIFF are none."""
+
+
+class Stored(NamedTuple):
+    """An item of a collection: the position of its entry, its number if that is a batch, and its file or folder."""
+
+    position: int
+    number: int | None
+    file: Path
 
 
 def _no_pixels(shape: tuple[int, ...], dtype: np.dtype, where: str) -> VidmemError:
@@ -124,8 +131,8 @@ def _file_behind(image: Image.Image, where: str) -> tuple[File, str] | None:
     return file, ending
 
 
-def _save(value: Any, stem: Path, where: str) -> None:
-    """Put one image or video that is in memory into a folder."""
+def _save(value: Any, stem: Path, where: str) -> Path:
+    """Put one image or video that is in memory into a folder, and return its file."""
     from .._inputs.datasets.arrays.layout import axes_of
 
     if isinstance(value, ImageSequence.Iterator):
@@ -142,7 +149,7 @@ def _save(value: Any, stem: Path, where: str) -> None:
         if isinstance(value, Image.Image) and (file := _file_behind(value, where)):
             with needing_room(), open_content(file[0]) as content, open(f"{stem}{file[1]}", "wb") as copy:
                 shutil.copyfileobj(content, copy)
-            return
+            return Path(copy.name)
         pixels = value if is_array(value) else pixels_in(value)
     except (ValueError, TypeError, OSError) as error:
         raise_if_machine_fault(error)
@@ -152,7 +159,9 @@ def _save(value: Any, stem: Path, where: str) -> None:
     shape = (*shape, 1) if len(shape) == 2 else shape[1:] if len(shape) == 5 and shape[0] == 1 else shape
     if len(shape) not in (3, 4) or not axes_of((1, *shape), dtype_of(pixels)):
         raise _no_pixels(shape, dtype_of(pixels), where)
-    save_array(pixels, stem.with_name(f"{stem.name}.npy"), (1, *shape))
+    path = stem.with_name(f"{stem.name}.npy")
+    save_array(pixels, path, (1, *shape))
+    return path
 
 
 @needing_room()
@@ -174,20 +183,11 @@ def _batch(value: Any, folder: Path) -> dict[str, Any]:
     path = folder / f"{folder.name}.npy"
     layout = all(shape) and find_layout(StoredArray(shape, dtype, lambda: np.load(path, mmap_mode="r")), "auto")
     if layout and layout.axes not in ("HW", "HWC", "CHW"):
-        if layout.axes[0] == "N" and not any(np.isfinite(pixels_in(item)).any() for item in value):
-            _split(value, path)
         return keys
     if len(shape) > 3:
         raise _no_pixels(shape, dtype, folder.name)
     shutil.rmtree(folder)
     return one_item(value, folder)
-
-
-def _split(batch: Any, path: Path) -> None:
-    """Replace the file of a batch by one for each item. A file that has only NaN counts as a single item that failed."""
-    for number in range(len(batch)):
-        save_array(batch[number : number + 1], path.with_stem(f"{path.stem}-{number}"), (1, *batch.shape[1:]))
-    path.unlink()
 
 
 def _existing(value: str | os.PathLike, where: str) -> Path:
@@ -254,13 +254,6 @@ def one_item(value: Any, folder: Path) -> dict[str, Any]:
     return _link([_existing(value, folder.name)] if is_path(value) else [], folder)
 
 
-def real_items(value: Any, folder: Path) -> dict[str, Any]:
-    """Keys of the training or held-out data: what many_items takes, or a list of files, segments or episodes."""
-    if is_path(value) and is_dataset(Path(value)):
-        return {"path": os.path.abspath(value)}
-    return many_items(whole_loader(value), folder)
-
-
 @needing_room()
 def many_items(value: Any, folder: Path) -> dict[str, Any]:
     """Keys of a source that has some images or videos; see one_item. The keys of a mapping name its items.
@@ -275,17 +268,26 @@ def many_items(value: Any, folder: Path) -> dict[str, Any]:
     if batch is None and not is_collection(value):
         return _batch(value, folder) if is_array(value) else one_item(value, folder)
     folder.mkdir()
-    paths, collection = [], value if batch is None else [*batch]
+    items = stored_items(value if batch is None else [*batch], folder)
+    return keys_of_items([item.file for item in items], folder)
+
+
+def stored_items(collection: Any, folder: Path) -> Generator[Stored]:
+    """Store the items of a collection in a folder, one at a time. Files of the user stay where they are."""
     if isinstance(collection, Mapping) and len({*map(str, collection)}) < len(collection):
         raise VidmemError("keys that differ as texts", "two that do not, such as 1 and '1'", folder.name)
-    for name, number, where, item in items_in(collection, folder.name):
+    for position, name, number, where, item in items_in(collection, folder.name):
         stem = folder / ((legal_name if WINDOWS else str)(slug(name, 80)) + ("" if number is None else f"-{number}"))
-        if not is_path(item):
-            _save(item, stem, where)
-        elif isinstance(collection, Mapping) and (file := _existing(item, where)).is_file():
-            stand_in(file, stem.with_name(stem.name + file.suffix))
-        else:
-            paths.append(_existing(item, where))
-    if not paths and not any(folder.iterdir()):
+        file = _existing(item, where) if is_path(item) else _save(item, stem, where)
+        if is_path(item) and isinstance(collection, Mapping) and file.is_file():
+            link = stem.with_name(stem.name + file.suffix)
+            stand_in(file, link)
+            file = link
+        yield Stored(position, number, file)
+
+
+def keys_of_items(files: Sequence[Path], folder: Path) -> dict[str, Any]:
+    """Keys of a source that has the files of stored_items. Raises VidmemError if there are none."""
+    if not files:
         raise VidmemError("at least one image or video", "none", folder.name)
-    return _link(paths, folder)
+    return _link([file for file in files if file.parent != folder], folder)

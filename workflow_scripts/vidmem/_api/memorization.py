@@ -12,14 +12,14 @@ from typing import Any
 from .._base.levels import keys_of_side
 from .._inputs.setup.data_defaults import footage_of
 from .._records.outputs.flat_metrics import GROUP
-from .._report.flat_metrics import NO_SAMPLES
+from .._report.flat_metrics import NO_SAMPLES, with_every_key
 from ..errors import VidmemError
 from .configuring import SAMPLES, Keys, ScanOptions, scan_audit, side_keys
 from .held_samples import HeldSamples, SentFile
 from .in_process import has_gpu
 from .inputs import FORMS
+from .loaders import check_ends
 from .python_objects import is_array, is_collection, is_path, samples_in
-from .random_states import keeping_random_states
 from .ranks import has_other_ranks, on_rank_zero
 from .repeated_scan import RepeatedScan
 from .results import Result
@@ -45,7 +45,7 @@ class Memorization:
             None before it, and if it had no samples or has failed.
 
     Raises:
-        VidmemError: an option is wrong, or a path has no image or video.
+        VidmemError: an option is wrong, a path has no image or video, or a loader shows that it is endless.
     """
 
     @takes_descriptor
@@ -73,12 +73,13 @@ class Memorization:
             self._samples.add(samples)
 
     def compute(self) -> dict[str, float]:
-        """Audit all samples since the last `reset`, and return `Result.metrics`, which a logger takes as it is.
+        """Audit all samples since the last `reset`, and return the numbers of `Result.metrics` for a logger.
 
+        The keys are always the same, so that a callback can monitor one. A number that is not defined is NaN.
         Samples with NaN count as failed, so a diverged training goes on. If none can be compared, a warning says why.
 
         Raises:
-            VidmemError: no training item can be read, or a rank does not arrive.
+            VidmemError: no training item can be read, a loader is endless, or a rank does not arrive.
         """
         self.result = None  # after an error, the former one must not pass for that of these samples
         if self._sync_on_compute and has_other_ranks():
@@ -87,8 +88,8 @@ class Memorization:
             self.result = self._audited(())
         if self.result is None:
             warnings.warn("Memorization.compute has no samples. Call update first.", stacklevel=2)
-            return dict(NO_SAMPLES)
-        metrics = self.result.metrics
+            return with_every_key(NO_SAMPLES)
+        metrics = with_every_key(self.result.metrics)
         if not metrics[f"{GROUP}/n_samples"]:  # a logger would only show a gap
             warnings.warn(f"Memorization.compute has no rates. {self.result}", stacklevel=2)
         return metrics
@@ -118,8 +119,7 @@ class Memorization:
     @cached_property
     def _scan(self) -> RepeatedScan:
         folder = Path(tempfile.mkdtemp(dir=self._folder.name))  # a new one, if an earlier attempt has failed
-        with keeping_random_states():  # a data set may draw its augmentations from them
-            real = {name: side_keys(name, value, self._options.reading, folder) for name, value in self._real.items()}
+        real = {name: side_keys(name, value, self._options.reading, folder) for name, value in self._real.items()}
         return RepeatedScan(real, self._options, folder)
 
     def _check_arguments(self) -> None:
@@ -143,4 +143,5 @@ class Memorization:
             return side_keys(name, value, self._options.reading, empty.parent)
         if not (is_array(value) or is_collection(value) or samples_in(value) is not None):
             raise VidmemError(f"a folder, an array, or an iterable of which each item is {FORMS}", type(value).__name__, name)
+        check_ends(value, name)
         return {"path": str(empty)} | keys_of_side(self._options.reading, name)

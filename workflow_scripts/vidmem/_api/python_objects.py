@@ -18,8 +18,9 @@ FIELDS = ("pixel_values", "video", "videos", "frames", "image", "images", "path"
 
 
 class Element(NamedTuple):
-    """An image or a video of a collection: the name of its entry, its number if that is a batch, and its place for errors."""
+    """An image or a video of a collection: its entry's position and name, its number in a batch, and its place for errors."""
 
+    position: int
     name: str
     number: int | None
     where: str
@@ -103,7 +104,8 @@ def items_in(collection: Any, name: str) -> Iterator[Element]:
         raise missing_name("_auto_collation", f"{name}, which is the iterator of a DataLoader", "torch")
     batched = getattr(loader, "batch_sampler", None) is not None or getattr(loader, "_auto_collation", False)
     may_hide_loader = isinstance(collection, Iterator)
-    for key, value in collection.items() if isinstance(collection, Mapping) else enumerate(_in_order(collection)):
+    entries = collection.items() if isinstance(collection, Mapping) else enumerate(_in_order(collection))
+    for position, (key, value) in enumerate(entries):
         stem, where = str(key) if isinstance(collection, Mapping) else f"{name}-{key}", f"{name}[{key!r}]"
         if (batch := samples_in(value)) is None:
             value = _field(value, batched, where, is_first=key == 0)
@@ -115,9 +117,9 @@ def items_in(collection: Any, name: str) -> Iterator[Element]:
             )
             may_hide_loader = False
         if batch is None:
-            yield Element(stem, None, where, value)
+            yield Element(position, stem, None, where, value)
         else:
-            yield from (Element(stem, number, where, one) for number, one in enumerate(batch))
+            yield from (Element(position, stem, number, where, one) for number, one in enumerate(batch))
 
 
 def _in_order(collection: Any) -> Iterable[Any]:

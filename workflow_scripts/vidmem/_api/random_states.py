@@ -2,12 +2,19 @@
 
 from __future__ import annotations
 
+import pickle
 import random
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager, nullcontext
 
 import numpy as np
+
+
+def random_states() -> bytes:
+    """A value that changes with each number that is drawn from the global generators."""
+    torch = sys.modules.get("torch")
+    return pickle.dumps((random.getstate(), np.random.get_state(), torch and torch.get_rng_state().tolist()))
 
 
 @contextmanager

@@ -56,7 +56,8 @@ class RepeatedScan:
         """The audit so far, or a new one. Configuring lists the training data, so it waits for another kind of samples."""
         if self._growing and self._is_configured_for(samples, self._growing.run.audit):
             return self._growing
-        audit = scan_audit({**self._real, SAMPLES: samples.keys}, self._options, self._folder, self._on_gpu)
+        sides = {**self._real, SAMPLES: samples.keys}
+        audit = scan_audit(sides, self._options, self._folder, self._on_gpu, samples.was_in_memory)
         settle_audit(audit, self._options.progress and self._growing is None, samples.has_made_up_names)
         kinds = _kinds_in(audit.config["models"][SAMPLES])  # this may raise, so it comes before any change
         choose_descriptor(audit, self._options.weights, self._networks)

@@ -7,6 +7,8 @@ from typing import Any
 
 LONGEST_VIDEO_S = 4 * 3600
 """Seconds of a whole video that are read, unless the configuration states longest_video_s."""
+LOADER_DOUBT = "loader_doubt"
+"""Key of a corpus that only Python calls set: why the loader that gave it may give a training more than was read."""
 
 
 def why_not_whole(config: Mapping[str, Any]) -> str:

@@ -49,6 +49,8 @@ class Coverage(TypedDict):
     part: NotRequired[SearchedPart]
     """Present if `fraction` or `repeated_captions` left training items out. All answers, rates and other counts are then
     about this part alone."""
+    loader: NotRequired[str]
+    """Present if the training data came from a loader in Python that may give a training more than was read. It says why."""
     baseline_s: NotRequired[float]
     """Mean length of the negatives of whole videos."""
     sha256: NotRequired[str]

@@ -22,7 +22,7 @@ from .._records.values import AnswerWord, Kind
 from .._records.verdict import ModelVerdict
 from .notes import SAMPLE_LISTS, n_listed
 from .outcome import leading_answer, n_copies
-from .phrases import ONLY_PAIRS, SIDES, is_of_images, part_of, searched_share, unread
+from .phrases import ONLY_PAIRS, SIDES, is_of_images, part_of, partly_loaded, searched_share, unread
 
 ALL_KINDS: tuple[Kind, ...] = (*KINDS, REGIONS)
 SAYS = {
@@ -50,7 +50,7 @@ def stored_reason(answer: rules.Answer, definition: Definition, coverage: Covera
     """The key `reason` of an answer: its grounds, and what was not searched, as a part of a sentence."""
     parts = [answer.grounds.reason]
     if coverage and answer.word != UNDEFINED and answer.rule != _UNSEARCHED:
-        parts.append(unread(coverage))
+        parts += [unread(coverage), partly_loaded(coverage)]
         if "part" in coverage:
             parts.append(f"only {searched_share(coverage['part'])} was searched")
     if has_only_pairs(definition):
@@ -63,6 +63,8 @@ def stored_text(answer: rules.Answer, definition: Definition, coverage: Coverage
     text = sentence(answer.grounds.reason)
     if coverage and "part" in coverage and answer.word != UNDEFINED and answer.rule != _UNSEARCHED:
         text = f"In the searched part alone: {text}"  # a bound on the rate holds for nothing else
+    if coverage and "loader" in coverage and answer.word != UNDEFINED and answer.rule != _UNSEARCHED:
+        text = f"{text} {sentence(partly_loaded(coverage))}"
     return " ".join(filter(None, (text, ONLY_PAIRS * has_only_pairs(definition), recall_text)))
 
 

@@ -19,7 +19,7 @@ from .._base.machine.faults import raise_if_machine_fault, suppress_file_faults
 from .._base.reasons import REASON_COLUMNS, Code, code_of, detail_of, is_mainly, mentions, reasons_in
 from .._base.shards import load_shards
 from .._base.store import load_table, stacked
-from .._config.coverage import has_only_pairs, is_whole, why_not_whole
+from .._config.coverage import LOADER_DOUBT, has_only_pairs, is_whole, why_not_whole
 from .._config.first_pass import has_first_pass, stored_estimator, stored_preset
 from .._inputs.datasets.items.item import UNREAD_ARRAYS, Item, has_own_files, is_unread, without_heading
 from .._inputs.datasets.listing_calls import find_items
@@ -62,6 +62,8 @@ def coverage_of(run: Results, name: str) -> Coverage:
         coverage["why"] = why
     if part := part_of_corpus(run, corpus):
         coverage["part"] = part
+    if doubt := run.settings["corpora"][corpus].get(LOADER_DOUBT):
+        coverage["loader"] = doubt
     return coverage
 
 
@@ -273,11 +275,19 @@ def unread_keys(parts: Iterable[pd.DataFrame]) -> SideDetails:
     n_containers = 0
     n_arrays = 0
     n_in_part = 0
+    batches = set[str]()
     for clips in parts:
         rows = unread_rows(clips)
-        n_unread += len(rows)
         for about, why in zip(map(json.loads, rows["provenance"]), reasons_in(rows)):
-            files.append((about.get("file", ""), why if is_unread(why) else FURTHER_IMAGES))
+            file = about.get("file", "")
+            batch, _, number = file.rpartition("#")
+            if UNREAD_ARRAYS in about.get("read_as", ()) and number.isdecimal():  # each sample of a batch has a row
+                if batch in batches:
+                    continue
+                batches.add(batch)
+                file = batch
+            n_unread += 1
+            files.append((file, why if is_unread(why) else FURTHER_IMAGES))
             n_containers += not {EMBEDDED_IMAGES, EVENT_FILES}.isdisjoint(about.get("read_as", ()))
             n_arrays += not {UNREAD_ARRAYS, TIFF_PAGES}.isdisjoint(about.get("read_as", ()))
             n_in_part += not is_unread(why)

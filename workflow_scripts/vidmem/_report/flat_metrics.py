@@ -5,8 +5,11 @@ _records/outputs/flat_metrics.py says what each number means. None is computed h
 
 from __future__ import annotations
 
+import math
+from collections.abc import Mapping
+
 from .._records.answer import KindVerdict, Rate
-from .._records.outputs.flat_metrics import GROUP
+from .._records.outputs.flat_metrics import GROUP, KEYS
 from .._records.values import OverallAnswer
 from .._records.verdict import ModelVerdict, Verdict
 from .no_threshold import why_no_threshold
@@ -14,7 +17,7 @@ from .outcome import overall_answer
 from .verdict_keys import rounded
 
 ANSWER_NUMBERS: dict[OverallAnswer, int] = {"no evidence": 0, "inconclusive": 1, "memorized": 2}
-NO_SAMPLES = {f"{GROUP}/answer": float(ANSWER_NUMBERS["inconclusive"]), f"{GROUP}/n_samples": 0.0}
+NO_SAMPLES = {f"{GROUP}/answer": float(ANSWER_NUMBERS["inconclusive"]), f"{GROUP}/n_samples": 0.0, f"{GROUP}/n_failed": 0.0}
 """The metrics of an evaluation that was given nothing to compare."""
 
 
@@ -26,6 +29,11 @@ def flat_metrics(verdict: Verdict) -> dict[str, float]:
         prefix = GROUP if len(models) == 1 else f"{GROUP}/{name}"
         metrics |= {f"{prefix}/{key}": float(value) for key, value in _of_model(model).items()}
     return metrics
+
+
+def with_every_key(metrics: Mapping[str, float]) -> dict[str, float]:
+    """The numbers of one model under all keys, in a fixed order. Those that are not defined are NaN."""
+    return {key: metrics.get(key, math.nan) for key in KEYS}
 
 
 def _of_model(model: ModelVerdict) -> dict[str, float]:

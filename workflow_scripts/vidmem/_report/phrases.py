@@ -146,13 +146,19 @@ def unread(coverage: Coverage) -> str:
 
 
 def unsearched(coverage: Coverage | None) -> str:
-    """How much was compared, as a part of a reason, if the settings left something out; '' if they did not."""
+    """How much was compared, as a part of a reason, if the settings or a loader left something out; else ''."""
     if not coverage:
         return ""
     parts = [only_compared(sides.values())] if (sides := unsearched_sides(coverage)) else []
     if (part := coverage.get("part")) and part["n_searched"] < part["n_listed"]:
         parts.append(f"only {searched_share(part)} was searched")
-    return ", and ".join(parts)
+    return ", and ".join(filter(None, (*parts, partly_loaded(coverage))))
+
+
+def partly_loaded(coverage: Coverage) -> str:
+    """Why a loader may have left training data out, as a part of a reason; '' if none did."""
+    why = coverage.get("loader")
+    return f"only a part of what the loader gives may have been searched, because {why}" if why else ""
 
 
 def unsearched_sides(coverage: Coverage | None) -> dict[ComparedSide, str]:

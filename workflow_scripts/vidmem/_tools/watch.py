@@ -186,11 +186,11 @@ class Watch:
         clips = np.round(clips.clip(0, 1) * 255).astype(np.uint8)
         self.memorization.reset()
         self.memorization.update({f"sample-{number}": clip if len(clip) > 1 else clip[0] for number, clip in enumerate(clips)})
-        self.memorization.compute()
+        metrics = self.memorization.compute()
         assert self.memorization.result is not None
-        return self._look_at(self.memorization.result, step, began)
+        return self._look_at(self.memorization.result, metrics, step, began)
 
-    def _look_at(self, result: Result, step: int, began: float) -> Look:
+    def _look_at(self, result: Result, metrics: Mapping[str, float], step: int, began: float) -> Look:
         (model,) = result.verdict["models"].values()
         scored = result.matches[result.matches["kind"] == "content"].dropna(subset="score")
         if scored.empty:
@@ -199,13 +199,13 @@ class Watch:
         captions = {f"sample-{number}.npy": caption for number, caption in enumerate(self._captions)}
         return Look(
             step=step,
-            replayed=result.metrics[f"{GROUP}/flagged_rate"],
+            replayed=metrics[f"{GROUP}/flagged_rate"],
             closest=best.score,
             clip=best.source,
             caption=captions.get(best.sample_file, ""),
             seconds=time.monotonic() - began,
             verified=model["content"]["verified"]["n"],
-            memorized=result.metrics[f"{GROUP}/memorized_rate"],
+            memorized=metrics[f"{GROUP}/memorized_rate"],
         )
 
     @contextmanager

@@ -10,8 +10,8 @@ from typing import Any
 
 import numpy as np
 
-from ..._api.inputs import real_items
 from ..._api.python_objects import is_path
+from ..._api.real_data import real_items
 from ..._base.hashes import hash_frames
 from ..._base.machine.system import stand_in
 from ..._config.schema import Config

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from .layout import Layout
+from .layout import Layout, split_names
 
 GROUP = "memorization"
 """The first part of every key. Loggers draw the keys of a group together."""
@@ -11,7 +11,7 @@ METRICS = Layout(
     "metrics.json",
     f"One flat object of floating-point numbers, [for a logger or a model card](../how-to/log-metrics.md). Each key begins "
     f"with `{GROUP}/`, and in an audit of several models with `{GROUP}/<model>/`. Rates lie between 0 and 1. A number that is "
-    "not defined is left out, as motion is for images.",
+    "not defined is left out, as motion is for images. `Memorization.compute` has every key, with NaN for such a number.",
     {
         "answer": "[The answer](../explanations/intervals.md#the-answers): 0 for *no evidence*, 1 for *inconclusive*, and 2 "
         "for *memorized*. It weighs the rates against chance, and against what could not be compared.",
@@ -30,3 +30,5 @@ METRICS = Layout(
         "n_sources": "The training sources that memorized samples expose.",
     },
 )
+KEYS = [f"{GROUP}/{name}" for name in (*METRICS.names, *split_names(METRICS.optional))]
+"""All keys that an audit of one model can have."""

@@ -242,9 +242,23 @@ class ArrayFiles:
         is_cached = self._source.get("of_samples") and CACHE_FOLDER.search(one.name) and not self._tree.included(one.name)
         return IN_CACHE if is_cached else one.batch.doubt or one.values.problem
 
+    def _has_failed_samples(self, one: Listed) -> bool:
+        """Whether an array holds several samples whose values cannot be read. Each of them then counts as a failure."""
+        if not (self._source.get("of_samples") and one.values.problem and one.batch.items > 1) or one.batch.doubt:
+            return False
+        looks_like_video = one.batch.shows == Shows.PERHAPS_FRAMES or one.batch.form in self._forms_of_videos
+        return not (self._has_open_axes(one) and (looks_like_video or self._source["sequences"] == "always"))
+
+    @cached_property
+    def _forms_of_videos(self) -> set[str]:
+        return {one.batch.form for batches in self.listed.values() for one in batches if one.continuity in (ROUGH, SMOOTH)}
+
+    def _has_open_axes(self, one: Listed) -> bool:
+        """Whether only its values can tell if an array has images, or the frames of one video."""
+        return self._source["sequences"] != "never" and not one.batch.is_stated and one.batch.frames == 1 < one.batch.items
+
     def _may_be_video(self, one: Listed) -> bool:
-        is_open = self._source["sequences"] != "never" and not one.batch.is_stated
-        return is_open and one.batch.frames == 1 < one.batch.items and not self._why_unread(one)
+        return self._has_open_axes(one) and not self._why_unread(one)
 
     def _continuity(self, one: Listed) -> int:
         from ...datasets.contents import first_frame
@@ -277,6 +291,10 @@ class ArrayFiles:
         for one in self.listed.get(path, ()):
             if one.role.problem:
                 yield make(one.name, file, Caption(), *one.role.marks, problem=one.role.problem)
+            elif self._has_failed_samples(one):
+                about = {"problem": not_read(self._why_unread(one)), "split": one.role.split}
+                for number in range(one.batch.items):
+                    yield make(one.item_name(number), one.place(number), Caption(), "unread_files", UNREAD_ARRAYS, **about)
             elif why := self._why_unread(one):
                 unread[one.batch.key] = why
                 splits.add(one.role.split or self._source["split"])
