@@ -32,7 +32,7 @@ def flat_metrics(verdict: Verdict) -> dict[str, float]:
 
 
 def with_every_key(metrics: Mapping[str, float]) -> dict[str, float]:
-    """The numbers of one model under all keys, in a fixed order. Those that are not defined are NaN."""
+    """The numbers of one model under all keys, in a fixed order. A number that is not defined is NaN."""
     return {key: metrics.get(key, math.nan) for key in KEYS}
 
 
