@@ -134,7 +134,7 @@ def scan(
         content_metric, motion_metric: names of other metrics than those of `vidmem audit`, such as your own; see vidmem.extend.
             Only gsscd searches whole videos. With another content metric, the first 16 frames that are read stand for a video.
         first_frames: folder of the images that image-to-video samples start from. A sample then counts only by what it
-            shows beyond its image. See docs/reference/folders.md.
+            shows beyond its image. 'none' states that the model was given no frames. See docs/reference/folders.md.
         first_pass: whether videos are scanned at a small size, and only the best matches scored at full size. By default
             they are from 20 minutes of training video, unless `descriptor` is given. See docs/reference/methods/first-pass.md.
         progress: whether the inventory of the folders and progress bars are shown.

@@ -17,7 +17,7 @@ from .._config.completion import over_preset
 from .._config.coverage import LOADER_DOUBT, why_not_whole
 from .._config.descriptors import AUTO_ON_GPU
 from .._inputs.datasets.layouts import is_still
-from .._inputs.listing.samples.first_frames import checked_folder
+from .._inputs.listing.samples.first_frames import NO_FIRST_FRAMES, checked_folder
 from .._inputs.listing.samples.listing import list_made
 from .._inputs.listing.source_names import AUTO, CHOICES
 from .._inputs.listing.trainers.sample_names import NONE, read_sample_names
@@ -120,7 +120,8 @@ def scan_audit(sides: Mapping[str, Keys], options: ScanOptions, folder: Path, on
     further = with_chosen_first_pass(options.metric_settings(), options.first_pass)
     descriptor = name_of(options.descriptor) or (AUTO_ON_GPU if on_gpu else None)
     if options.first_frames is not None:
-        first_frames = os.path.abspath(checked_folder(options.first_frames))
+        is_none = options.first_frames == NO_FIRST_FRAMES
+        first_frames = NO_FIRST_FRAMES if is_none else os.path.abspath(checked_folder(options.first_frames))
         sides = {**sides, SAMPLES: sides[SAMPLES] | {"first_frames": first_frames}}
     training = dict(sides["training"])
     doubt = training.pop(LOADER_DOUBT, "")

@@ -24,7 +24,7 @@ from .._base.machine.gpu_driver import visible_gpus
 from .._base.store import save_csv, save_table
 from .._config.audit import Audit
 from .._config.other_scale import check_scale
-from .._inputs.listing.samples.listing import Made, list_made
+from .._inputs.listing.samples.listing import Made, list_searched
 from .._inputs.listing.samples.skipped_stages import not_done_for_files
 from .._report.match_rows import matches_table
 from .._report.statement import save_verdict
@@ -86,13 +86,13 @@ def open_in_process(audit: Audit, on_gpu: bool) -> OpenRun:
 
 
 def listed_samples(audit: Audit) -> list[Made]:
-    """The samples of an audit's only model.
+    """The samples of an audit's only model, and the files that are set aside.
 
     Raises:
         VidmemError: there are none, or they start from frames of training videos.
     """
     ((name, model),) = audit.config["models"].items()
-    listed = list_made(name, model)
+    listed = list_searched(name, model)
     if any(made.target and made.needs_target for made in listed):
         got = "stored samples that start from frames of training videos"
         raise VidmemError("samples that need no target", got, model["path"], "audit them with the command vidmem audit")
