@@ -313,6 +313,8 @@ class VerifiedCopies(TypedDict):
     """Where real items verify: how loose the closest copy is on each side."""
     untested: NotRequired[Untested]
     """Samples with a pair whose frames could not be read again."""
+    n_set_aside: NotRequired[Positive]
+    """Verified copies among the files that were left out of the samples by their names. `n` does not count them."""
 
 
 class RealCopies(SomeOf):

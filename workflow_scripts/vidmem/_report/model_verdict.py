@@ -23,6 +23,7 @@ from .._audit.sources.table import Sources
 from .._audit.verify.candidates import MIN_TESTED_SCORE
 from .._base.clip_table import is_usable
 from .._base.reasons import Code, reason_cells, reason_in, reworded
+from .._base.set_aside import is_set_aside
 from .._base.statistics import Interval, IntervalRule
 from .._config.audit import CALIBRATED, is_prompted
 from .._config.descriptor_words import descriptor_of, is_sscd
@@ -235,6 +236,9 @@ def _add_rates_of_samples(verdict: KindVerdict, evidence: Evidence, results: Mod
         return
     n_usable = int(is_usable(results.clips).sum())
     verdict["verified"] = keys.verified(evidence, results.training_by_id, n_usable, results.counts.has_only_stills)
+    with_set_aside = counted_rows(results.with_set_aside, "content")
+    if n_set_aside := int(is_set_aside(with_set_aside.loc[with_set_aside["verified"], "sample"]).sum()):
+        verdict["verified"]["n_set_aside"] = n_set_aside
     if templates := keys.templates(evidence, results.training_by_id):
         verdict["templates"] = templates
     # A model that is given frames shows their scene anyway.
