@@ -231,9 +231,6 @@ def held_out_copies(evidence: Evidence, _: Circumstances) -> Grounds | None:
                 reason += f"; the best copy is closer than theirs, which may be chance ({_p_of_closest_in_words(counts)})"
             if evidence.is_conditioned:
                 remedy = "Generate more samples, from training videos and from held-out ones."
-            elif evidence.has_leaks:
-                reason = f"the data has duplicates: {reason}"
-                remedy = "Remove the held-out items that duplicate training items; vidmem duplicates --against finds them."
             else:
                 remedy = f"They may be look-alikes. {REVIEW_REMEDY}"
             return Grounds(reason, evidence.rate_of_copies(samples), remedy=remedy)

@@ -17,7 +17,7 @@ from ..._records.values import Kind
 from ..._run import paths
 from ..decide.baseline_choice import chosen_baseline
 from ..decide.dismissed import dismissed_pairs, is_dismissed
-from ..decide.evidence import Evidence
+from ..decide.evidence import Evidence, exact_leaks
 from ..decide.memorized import ranked_samples, with_sources
 from ..decide.real_items import real_findings
 from ..decide.results import Results
@@ -114,6 +114,8 @@ def _model_findings(run: Results, model: str, real: pd.DataFrame | None) -> pd.D
         tables.append(findings_from(pairs_of_scores(of_regions, REGIONS).assign(role=SAMPLE)))
 
     held_out = run.clip_shards(f"corpus-{corpus}").held_out["clip_id"]
+    if real is not None:  # a model that continues a leak continues a training video
+        held_out = held_out[~held_out.isin(exact_leaks(real))]
     metrics = {kind: run.settings[kind]["metric"] for kind in run.kinds}
     findings = with_given_frames(with_motion_of_copies(stacked(tables)), scores, held_out, metrics)
     if real is None or not _has_sources(run, corpus):

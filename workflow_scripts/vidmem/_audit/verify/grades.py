@@ -63,7 +63,7 @@ tested: whether the pixels were compared. If that failed, `reason` says why.
 contested: whether the pixels agree, and the pair fails only because a rival explains the query nearly as well.
 versions, untested_versions, overlaps: the ids in the match's Versions; '' if they were not sought.
 same_footage: the ids of the items with footage of the match's source, or of a real query's. They are no rivals.
-mismatch: how loose a copy is, from 0 for an exact one to about 1; NaN for any other pair, and for a real item's duplicate.
+mismatch: how loose a copy is, from 0 for an exact one to about 1; NaN for any other pair, and for an untested duplicate.
 only_first_frame: whether a sample with unknown inputs starts with the first frame of the video, and lacks what follows it.
 """
 UNTESTED_ROW = {

@@ -132,8 +132,8 @@ VERIFIED = Layout(
         "verified": "Whether they show a copy.",
         "scene": "Whether they show the same scene, and no copy.",
         "contested": "Whether they agree, but a rival training item prevents the verification.",
-        "mismatch": "How loose a copy is, from 0 to about 1. It is empty for other pairs, and for the duplicate of a real "
-        "item.",
+        "mismatch": "How loose a copy is, from 0 to about 1. It is empty for other pairs, and for a known version of a "
+        "training item. It is 0 for a real video that shares footage.",
         "only_first_frame": "Whether a sample whose inputs are not stated starts with the first frame of the video, and lacks "
         "what follows it.",
         "shared": "Number of training items with the template that explains the pair; otherwise 0.",
