@@ -188,9 +188,8 @@ $defs:
       doubt_code: {type: string, description: The code of `doubt`.}
       without_input: {$ref: '#/$defs/SomeOf', description: 'Compared samples without an input, out of all. Present if others have
           one, because no sample is ranked then.'}
-      first_frame_matches: {$ref: '#/$defs/SomeOf', description: 'Flagged samples without an input that match a training video
-          best at its first frame, out of all flagged ones without an input. Present if they are at least a third. The model may
-          have been given these frames.'}
+      first_frame_matches: {$ref: '#/$defs/SomeOf', description: 'Flagged samples that match only the first frame of a training
+          video, out of all flagged ones. The model may have been given these frames. Absent once the model has the key `first_frames`.'}
       shared: {$ref: '#/$defs/SomeOf', description: 'Samples that match several training items by content, out of those that match
           any. Present if they are the majority. They may share a logo or a layout rather than a scene.'}
       reviewed: {$ref: '#/$defs/Review', description: What a person's decisions changed.}
@@ -514,6 +513,8 @@ $defs:
       p: {type: number, description: 'Where real items verify: the one-sided exact test of both counts.'}
       mismatch: {$ref: '#/$defs/Mismatch', description: 'Where real items verify: how loose the closest copy is on each side.'}
       untested: {$ref: '#/$defs/Untested', description: Samples with a pair whose frames could not be read again.}
+      n_set_aside: {type: integer, minimum: 1, description: Verified copies among the files that were left out of the samples
+          by their names. `n` does not count them.}
   RealCopies:
     type: object
     additionalProperties: false
