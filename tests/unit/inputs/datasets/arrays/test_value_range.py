@@ -7,8 +7,7 @@ import pytest
 
 from trainer_folders import view
 from vidmem._inputs.datasets.arrays.value_range import UNCERTAIN_RANGE, ranges_of, summarize, to_rgb
-from vidmem._inputs.video.images import USUAL
-from vidmem.errors import ClipError
+from vidmem._inputs.video.images import USUAL, Look
 
 BYTES = np.stack([view(number, 32, 32) for number in range(8)])
 BYTES[::2, :2, :8] = 0
@@ -78,9 +77,17 @@ def test_arrays_with_evidently_other_ranges_keep_them():
     assert spans(STANDARDIZED, within((-1, 1))) == [None, (-1, 1)]
 
 
-def test_an_image_on_another_scale_than_its_array_is_not_clipped_silently():
-    with pytest.raises(ClipError, match="far outside the range"):
-        pixels(np.concatenate([UNIT, BYTES[:1]]))
+@pytest.mark.parametrize("other", [BYTES[0], STANDARDIZED[0], 2 * UNIT[0] - 1.2, UNIT[0] - 0.5, 0.7 * UNIT[0] - 0.2])
+def test_a_guessed_range_clips_no_content_away(other):
+    read, _ = to_rgb(other, 0, 1, USUAL)
+    assert np.corrcoef(read.ravel(), other.ravel())[0, 1] > 0.995
+
+
+def test_overshoot_is_clipped_and_so_is_all_beyond_a_stated_range():
+    overshooting = 1.2 * UNIT[0] - 0.1
+    for values, look in ((overshooting, USUAL), (UNIT[0] - 0.5, Look.of({"levels": [0, 1]}))):
+        read, _ = to_rgb(values, 0, 1, look)
+        assert np.allclose(read, 255 * np.clip(values, 0, 1), atol=0.51)
 
 
 def test_integers_give_their_pixels():

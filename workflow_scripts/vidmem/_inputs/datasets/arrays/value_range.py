@@ -2,6 +2,8 @@
 
 Special cases:
     * Outliers do not count, and overshoot by up to a quarter of the range is clipped.
+    * An image that would lose more than a fifth of its contrast by clipping gets a wider range of its own, unless the range is
+      stated. So does one that stays in one half of the range, and overshoots it by an eighth.
     * An array gets a range of its own only if its type or its values rule out that of the other arrays.
     * Floats that fill little of -1 to 1 are read in this range, which is marked as uncertain. The range -0.5 to 0.5 must be
       met exactly.
@@ -33,9 +35,7 @@ from ...._base.pixel_range import (
 from ...._base.reasons import Code, Reason
 from ....errors import ClipError
 from ...video.images import FULL, SCALED, SMALL, Look, on_background, scaled
-from ...video.information import why_empty
 from ...video.size_limits import strips
-from ..items.item import not_read
 from .range_groups import ArrayValues, groups_of, guess_range, joint_extent
 from .range_words import doubtful_range
 
@@ -53,6 +53,10 @@ FAINT = 0.7
 """Values that stay this close to 0 may be pale images from -1 to 1, or centred images from 0 to 1."""
 INVISIBLE = 0.02
 """Fraction of a range within which values would give blank images."""
+MIN_KEPT_CONTRAST = 0.8
+"""Fraction of the standard deviation of an image that clipping to a guessed range must leave."""
+CONTRAST_SIDE = 128
+"""Most pixels along a side from which that deviation is computed."""
 
 
 class ValueRange(NamedTuple):
@@ -204,28 +208,39 @@ def to_rgb(frame: np.ndarray, black: Level, white: Level, look: Look) -> tuple[n
     """A frame [H, W, 1, 3 or 4] as uint8 [H, W, 3], and notes on what was done to it.
 
     Raises:
-        ClipError: it has values that are no numbers, or it is an image on another scale than the rest of its array.
+        ClipError: it has values that are no numbers.
     """
     if black == white:
         return scaled(np.asarray(frame[..., :3]), look.levels)
+    if look.levels == "auto" and (wider := _wider_range(frame, (float(np.min(black)), float(np.max(white))))):
+        black, white = wider
     low, high = (np.resize(np.array(end, np.float32), frame.shape[2]) for end in (black, white))
     pixels = np.empty((*frame.shape[:2], max(3, frame.shape[2])), np.uint8)
-    n_far_outside = 0
     for rows in strips(*frame.shape[:2]):
         if not np.isfinite(frame[rows]).all():
             raise ClipError("undecodable", "pixels that are not numbers")
         with np.errstate(over="ignore"):
             values = (frame[rows].astype(np.float32) - low) * 255 / (high - low)
-        n_far_outside += int(np.count_nonzero(abs(values - 127.5) > 255))
         pixels[rows] = np.round(np.clip(values, 0, 255))
-    if n_far_outside > frame.size / 4 and look.levels == "auto":
-        _check_is_noise(frame)
     return (pixels, []) if pixels.shape[2] == 3 else on_background(pixels[..., :3], pixels[..., 3], look)
 
 
-def _check_is_noise(frame: np.ndarray) -> None:
-    """Clipping loses nothing of a sample that diverged into noise, but it would hide a copy."""
-    stretched, _ = scaled(np.asarray(frame[..., :1]), "auto")
+def _wider_range(frame: np.ndarray, guessed: Span) -> Span | None:
+    """A range that holds a frame whose content the guessed one would clip away; None if that one will do.
+
+    Descriptors and the verifier bear a wrong contrast, but a clipped copy is lost (benchmarks/input_guesses.md).
+    """
+    black, white = guessed
+    if black <= frame.min() and frame.max() <= white:
+        return None
     extent = extent_of_image(frame)
-    if extent and not why_empty(stretched[None]):
-        raise ClipError("skipped", not_read(f"an image of {_values(extent)}, far outside the range of its array"))
+    if not extent or extent.low == extent.high:
+        return None
+    wider = min(black, extent.low), max(white, extent.high)
+    # A model overshoots where an image has the full contrast. Values from -0.5 to 0.5 are merely shifted.
+    is_in_one_half = not extent.low < (black + white) / 2 < extent.high
+    if is_in_one_half and wider[1] - wider[0] > (1 + OVERSHOOT / 2) * (white - black):
+        return wider
+    step = -(-max(frame.shape[:2]) // CONTRAST_SIDE)
+    values = np.clip(frame[::step, ::step].astype(np.float64), extent.low, extent.high)
+    return wider if np.clip(values, black, white).std() < MIN_KEPT_CONTRAST * values.std() else None
