@@ -74,6 +74,7 @@ FAILED_EXAMINATIONS = {
     "damage": ({}, covering({"compared_s": 30, "lost_s": 30}), "30 of 60 s"),
     "sheets": ({}, covering(generated={"unsplit_sheets": {"n": 1, "file": "grid.png"}}), "grid.png"),
     "untested pairs": ({"verified": UNTESTED}, {}, "2 samples could not be read again"),
+    "loader": ({}, covering(loader="it draws a random window"), "random window"),
     "self-test": ({"recall": {"found": 1, "n": 4}}, {}, "1 of 4 edited copies"),
 }
 """Each way in which an examination fails -> the keys of the verdict on content, those of the model, and words of the reason."""

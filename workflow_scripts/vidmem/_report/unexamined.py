@@ -42,10 +42,8 @@ def set_aside_copies(model: ModelVerdict) -> str:
     count = model["content"]["verified"].get("n_set_aside") if "verified" in model["content"] else None
     if not count:
         return ""
-    files = (
-        f"{some(count, 'file')} left out of the samples by name {'is a verified copy' if count == 1 else 'are verified copies'}"
-    )
-    return f"{files}. {SET_ASIDE_REMEDY.removesuffix('.')}"
+    are_copies = "is a verified copy" if count == 1 else "are verified copies"
+    return f"{some(count, 'file')} left out of the samples by name {are_copies}. {SET_ASIDE_REMEDY.removesuffix('.')}"
 
 
 def missing_parts(verdict: Verdict, model: ModelVerdict) -> list[str]:

@@ -3,6 +3,7 @@
 Special cases:
     * The rule `missing` fails a model whose examination has failed, whatever its answer is. It also fails one whose answer
       rests on a guess, whose descriptor has no threshold, or whose samples seem broken and are not memorized.
+    * A loader that was not read whole fails it, too. No setting says which part that is, so two audits may have other parts.
     * A released verdict is refused for fewer reasons. A copy that it has missed only makes the gate stricter.
     * The limit `memorized_rate` is on the rate of memorized samples. The other limits are on the rate by score.
 """
@@ -18,6 +19,7 @@ from ..._metrics.registry import KINDS, REGIONS
 from ..._records.values import Kind
 from ..._records.verdict import ModelVerdict, Verdict
 from ..._report.no_threshold import why_no_threshold
+from ..._report.phrases import partly_loaded
 from ..._report.unexamined import missing_parts, set_aside_copies, unread_parts, why_examination_failed
 from .rows import NOT_DEFINED, gate_row
 
@@ -40,7 +42,10 @@ def check_complete(verdict: Verdict) -> Iterator[dict]:
         A row of COLUMNS that fails for each such model. A whole audit gives no row.
     """
     for name, model in verdict["models"].items():
-        if lacking := [*why_examination_failed(verdict, model, "motion"), *_why_undecided(model)]:
+        lacking = [*why_examination_failed(verdict, model, "motion"), *_why_undecided(model)]
+        if "coverage" in model and (loaded := partly_loaded(model["coverage"])):
+            lacking.append(f"{loaded}; give the files of the training data")
+        if lacking:
             yield gate_row(name, model, rule="missing", passes=False, note="; ".join(lacking))
 
 
