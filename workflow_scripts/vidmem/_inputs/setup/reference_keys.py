@@ -12,11 +12,15 @@ from __future__ import annotations
 
 import os
 from collections.abc import Mapping
+from contextlib import suppress
+from itertools import islice
 from pathlib import Path
 
 from ..._base.folder_walk import entries_of
 from ..._config.schema import Config
-from ..listing.folders.references import examples_of, lists_among, names_references
+from ...errors import ClipError
+from ..datasets.formats.cells import PARQUET, media_columns, open_table
+from ..listing.folders.references import examples_of, given_columns, lists_among, names_references
 from ..listing.folders.tree import is_hidden, matcher
 from ..listing.list_root import root_of_list
 
@@ -34,15 +38,24 @@ def reference_lists(source: Config, files: Mapping[str, str]) -> dict[str, str]:
     if source["kind"] == "list":
         return {str(path): str(root_of_list(path, source["split"]))} if names_references(path) else {}
     if not path.is_dir():
-        return {}
+        return {str(path): str(path.parent)} if _has_given_columns(path) else {}
     is_excluded = matcher(source.get("exclude", ()))
     own = {name: file for name, file in files.items() if not is_hidden(name) and not is_excluded(name)}
     beside = (entry.path for entry in entries_of(Path(os.path.normpath(path / ".."))) if not entry.problem and not entry.folder)
     above = (file for file in beside if file.name.lower().startswith(NAMES_ABOVE))
     lists = [*lists_among(path / name for name in own), *lists_among(above)]
+    tables = {str(one): str(path) for one in islice(filter(_has_given_columns, lists), 1)}
     if not any(map(names_references, lists)):
-        return {}
+        return tables
     resolved = set(own.values())
     roots = {one: root_of_list(one, source["split"]) for one in lists}
     lists = [one for one in lists if any(resolved.intersection(example.targets) for example in examples_of(one, roots[one]))]
-    return {str(one): str(roots[one]) for one in lists} if any(map(names_references, lists)) else {}
+    return {str(one): str(roots[one]) for one in lists} if any(map(names_references, lists)) else tables
+
+
+def _has_given_columns(path: Path) -> bool:
+    """Whether a file is a table with images or videos, of which some are references."""
+    if path.suffix.lower() == PARQUET:
+        with suppress(ClipError), open_table(path) as table:
+            return bool(given_columns(table.schema_arrow.names) and given_columns([*media_columns(path)]))
+    return False

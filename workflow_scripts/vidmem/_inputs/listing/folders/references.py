@@ -7,6 +7,7 @@ Special cases:
       column of targets such as `video`, `image`, `media_path` or `file_name`. A cell may have several paths.
     * `source`, `input` and `original` count only beside `target`, `output` or `edited`. In training data, `file_name` and
       `image` count beside the last two, as in the example of Flux Kontext.
+    * In a Parquet file with the images themselves, such a column is no training data. No sample is compared with it.
     * A path of another machine counts by its longest end that lies beside the list.
     * A reference stays training data if any list names it as a target, or if it has a caption file of its own.
 """
@@ -96,6 +97,18 @@ def given_in_training(lists: Mapping[str, str]) -> dict[str, set[str]]:
             if reference not in targets and not has_caption:
                 given.setdefault(reference, set()).update(example.targets)
     return given
+
+
+def given_columns(names: Sequence[str]) -> list[str]:
+    """The references among the columns of images or videos in one table.
+
+    >>> given_columns(["image", "conditioning_image"]), given_columns(["input_image", "edited_image"]), given_columns(["ref"])
+    (['conditioning_image'], ['input_image'], [])
+    """
+    references = _columns_with(names, REFERENCE_WORDS)
+    if outputs := _columns_with(names, TARGET_WORDS, but=references):
+        return references + _columns_with(names, INPUT_WORDS, but=[*references, *outputs])
+    return references if _plain_columns(names) else []
 
 
 def _stated_examples(path: Path, of_samples: bool, needs_references: bool) -> list[Example]:
