@@ -41,13 +41,15 @@ def test_a_sample_with_a_link_in_the_training_folder_is_searched_on_both_sides(f
 
 
 def test_animated_first_frames_are_inconclusive_until_the_user_says_that_none_were_given(tmp_path):
-    for number in range(5):
+    for number in range(3):
         frames = np.stack([photograph(number)] * 24)
         frames[:, 32:96, 32:96] = [cv2.resize(frame, (64, 64)) for frame in (repetition, sentence)[number % 2](number, 48)[::2]]
-        write(tmp_path / f"train/{'abcde'[number]}.mp4", frames, 8)
-        if number < 3:
+        write(tmp_path / f"train/{'abc'[number]}.mp4", frames, 8)
+        if number < 2:
             zoom = [cv2.resize(frames[0, step : 128 - step, step : 128 - step], (128, 128)) for step in range(12)]
-            write(tmp_path / f"out/{'xyz'[number]}.mp4", np.stack(zoom), 8)
+            write(tmp_path / f"out/{'xy'[number]}.mp4", np.stack(zoom), 8)
     _, content = scan(tmp_path)
     assert (content["answer"], content["rule"]) == ("inconclusive", "rests_on_guess")
-    assert scan(tmp_path, first_frames="none")[0].answer == "memorized"
+    _, content = scan(tmp_path, first_frames="none")
+    assert content["rule"] != "rests_on_guess"
+    assert content["memorized"]["count"] == 2

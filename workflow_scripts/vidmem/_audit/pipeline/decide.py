@@ -187,13 +187,18 @@ def _opinion(run: Results, model: str, kind: str) -> Opinion:
 
 
 def _matches_with_themselves(run: Results, name: str) -> set[tuple[str, str]]:
-    """The pairs of a file among the samples with its own link in the training data, which is its best match."""
+    """The pairs of a file among the samples with its own link in the training data, which is its best match.
+
+    A pair stays if the link has duplicates, because the file is then a copy of these.
+    """
     clips = run.clips(name)
     linked = clips.loc[clips["provenance"].str.contains(f'"{LINKED}"', regex=False), "clip_id"]
     if linked.empty:
         return set()
     matches = run.parts_once(paths.MATCHES(set=name, kind="content"))
     best = matches[matches["query"].isin(linked) & (matches["metric"] == GSSCD) & (matches["rank"] == 1)]
+    tests = run.verification(name)
+    best = best[~best["query"].isin(tests.loc[tests["verified"] & (tests["duplicates"] != ""), "query"])]
     return set(zip(best["query"], best["reference"]))
 
 
