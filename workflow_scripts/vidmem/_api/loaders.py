@@ -101,7 +101,7 @@ def check_ends(value: Any, name: str) -> None:
 
 def _unwrapped(value: Any) -> Any:
     """The loader inside a progress bar, or inside the wrapper of Fabric, which only moves batches to a device."""
-    if is_of_package(value, "tqdm"):
+    if is_of_package(value, "tqdm") and is_loaded(value.iterable):
         return _unwrapped(value.iterable)
     return getattr(value, "_dataloader", value) if is_of_package(value, "lightning", "lightning_fabric") else value
 
