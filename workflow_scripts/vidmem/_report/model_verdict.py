@@ -44,6 +44,7 @@ from .no_threshold import NO_THRESHOLD, why_no_threshold
 from .phrases import SIDES, lost_seconds, unread_files, unsearched, unsplit_files
 from .rate_tables import HELD_OUT
 from .region_places import with_region
+from .uncertain_axes import MAY_BE_VIDEOS
 
 NO_REGIONS = "the model is conditioned on frames, whose regions always match"
 
@@ -63,6 +64,7 @@ class ModelResults:
         regions: its matching regions; None where regions are not looked up.
         coverage: that key of its verdict; None if it is not known.
         doubt: why its samples may be broken; '' for no doubt.
+        has_uncertain_axes: whether an array that was read as images may be a video.
         in_force: metric -> its threshold in force; {} if only the scores state it.
         calibrated: metric -> a calibrated threshold beside a stated one.
         calibrated_shares: the same at these thresholds.
@@ -84,6 +86,7 @@ class ModelResults:
     regions: pd.DataFrame | None = None
     coverage: Coverage | None = None
     doubt: str = ""
+    has_uncertain_axes: bool = False
     in_force: Mapping[str, Threshold] = field(default_factory=dict)
     calibrated: Mapping[str, Calibrated] = field(default_factory=dict)
     calibrated_shares: pd.DataFrame | None = None
@@ -268,10 +271,13 @@ def _circumstances(evidence: Evidence, results: ModelResults) -> Circumstances:
     n_absent = sum(results.counts.training.values()) - n_compared + int(row["n_failed"])
     if missing and sides and n_absent == sum(side["n_unread"] for side in sides.values()):
         missing = [unread_files(side, name) for name, side in sides.items()]  # a count of items would take each file for one
+    unread = lost_seconds(results.coverage, rule.missing, evidence.kind)
+    if evidence.kind == "motion" and results.has_uncertain_axes:
+        unread.append(MAY_BE_VIDEOS)
     return Circumstances(
         why_undefined=why_undefined,
         missing="; ".join(missing),
-        unread="; ".join(lost_seconds(results.coverage, rule.missing, evidence.kind)),
+        unread="; ".join(unread),
         unsearched=unsearched(results.coverage),
         is_from_loader=results.coverage is not None and "loader" in results.coverage,
         unsplit=unsplit_files(results.coverage),

@@ -38,6 +38,7 @@ from .outcome import outcome_of
 from .rate_tables import shares
 from .sample_quality import doubts_of, shared_matches
 from .summary import comparison_of, summary_lines
+from .uncertain_axes import has_uncertain_axes
 from .unread_steps import unread_steps
 from .value_ranges import levels_of
 from .verdict_keys import review
@@ -80,6 +81,7 @@ def models_of(run: Results) -> dict[str, ModelVerdict]:
             regions=run.parts(paths.MATCHED_REGIONS(set=samples)) if REGIONS in run.kinds else None,
             coverage=coverage_of(run, name),
             doubt=doubts[name],
+            has_uncertain_axes=has_uncertain_axes(run, name),
             in_force=run.in_force[corpus],
             calibrated=calibrated[corpus],
             calibrated_shares=calibrated_rates,
