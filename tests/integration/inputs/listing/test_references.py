@@ -2,11 +2,13 @@
 
 import csv
 import json
+import shutil
 from pathlib import Path
 
 import av
 import cv2
 import numpy as np
+import pandas as pd
 import pytest
 from PIL import Image
 
@@ -157,6 +159,18 @@ def test_a_reference_that_is_a_target_too_is_training_data(stated_by):
         Path("data/b.txt").write_text("a cat")
     source, model = settled()
     assert (training_of(source), samples_of(model)) == (["a.png", "b.png"], ["copy.png"])
+
+
+@pytest.mark.parametrize("training", ["data", "data/train.parquet"])
+def test_a_column_of_references_in_a_table_is_no_training_data(training):
+    deblurring_set(name="unused.json")
+    cells = {"image": "a.png", "conditioning_image": "a_soft.png"}
+    table = pd.DataFrame([{column: {"bytes": Path("data", name).read_bytes()} for column, name in cells.items()}])
+    shutil.move("data", "out")
+    Path("data").mkdir()
+    table.to_parquet("data/train.parquet")
+    items = list_source(settled(training)[0])
+    assert {item.role: code_of(item.problem) for item in items} == {"image": None, "conditioning_image": Code.REFERENCE}
 
 
 def test_the_list_may_lie_beside_the_folder():

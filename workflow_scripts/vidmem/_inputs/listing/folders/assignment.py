@@ -21,6 +21,8 @@ from __future__ import annotations
 
 import os
 from collections.abc import Collection, Iterable, Mapping, Sequence
+from itertools import groupby
+from operator import attrgetter
 from pathlib import Path
 
 from ...datasets.items.guesses import Guesses
@@ -48,7 +50,7 @@ from ..trainers.saved_inputs import FREELY_NAMED, is_training_batch, saved_first
 from .job_images import images_of_jobs
 from .masks import masks_among
 from .previews import previews_among
-from .references import REFERENCES, given_in_training
+from .references import REFERENCES, given_columns, given_in_training
 from .tree import Tree, is_hidden, matcher
 
 READS_GUESSED = "reads_guessed"
@@ -90,6 +92,10 @@ class Roles:
         self._leave_out(map(self._tree.name, leftovers), LEFTOVER)
         if given := given_in_training(self._source.get(REFERENCES, {})):
             self._leave_out((name for name, path in self._files.items() if os.path.realpath(path) in given), REFERENCE)
+        for file, own in groupby(
+            columns if REFERENCES in self._source and not self._source.get("of_samples") else (), attrgetter("file")
+        ):
+            self._leave_out((f"{file}/{key}" for key in given_columns([column.key for column in own])), REFERENCE)
         if self._source.get("of_samples"):
             self._leave_out(filter(is_hidden, self._files), HIDDEN, GUESSED)
             self._by_layouts_of_trainers(guesses)
