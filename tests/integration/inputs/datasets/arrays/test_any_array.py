@@ -162,7 +162,9 @@ def test_a_scan_names_the_array_whose_range_hides_its_copies(tmp_path, scan, str
     unread = as_any_array(SETS["training"], stream, standardized)
     fill(tmp_path / "training", as_png(SETS["training"]))
     fill(tmp_path / "generated", as_png(SETS["generated"][3:]) | unread)
-    content = scan().verdict["models"]["generated"]["content"]
+    result = scan()
+    content = result.verdict["models"]["generated"]["content"]
     assert content["answer"] == "inconclusive"
-    assert content["reason"].startswith(*unread)
+    assert content["reason"].startswith("6 of 9 samples")
+    assert f"{next(iter(unread))} may hold samples" in " ".join(str(result).split())
     assert "range is unknown" in content["reason"]
