@@ -16,7 +16,7 @@ SPLITS = [
     ("a.npz:trainX", "a.npz:Xtest a.npz:XValid a.npz:testdata a.npz:held_out"),
     ("train_test.pt:train/images", "train_test.pt:test/images"),
     ("test.npz:x_train", "test.npz:x_test"),
-    ("train.npy", "test.npy test_clean.npy"),
+    ("train_clean.npy", "test.npy test_clean.npy"),
     ("c.tar.gz/c/data_batch_1:data c.tar.gz/c/data_batch_2:data", "c.tar.gz/c/test_batch:data"),
     ("train:data", "test:data"),
     ("raw/train-images-idx3-ubyte.gz", "raw/t10k-images-idx3-ubyte.gz"),
