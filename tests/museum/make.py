@@ -45,18 +45,20 @@ from PIL import Image
 
 from long_videos import EDITS, film, seconds, write
 from small_data import CAPTIONS, laion, write_rows
-from sscd_network import use_sscd
+from sscd_network import SHA256, VARIABLE, use_sscd
 from training_sets import write_set
 
 MUSEUM = Path(__file__).parent
-LAST_RELEASE = "c2e243a0"
+LAST_RELEASE = "a71a3c05"
 """The runs of this release go on. Those of all others only open."""
+WEIGHTS = f"sscd_int8-{SHA256[:8]}"
+"""The name of the network in results/weights, for the runs of that release."""
 SECTIONS = ("content", "motion")
 SNAKEMAKE = [sys.executable, "-m", "snakemake", "--cores", "all", "--configfile", "museum.yaml", "--replace-workflow-config"]
 PACKED = ("museum.yaml", "museum/**/*", "results/museum/**/*", ".snakemake/metadata/**/*")
 UNFINISHED = {
-    "data/generated-text/0.frames.npy": ("data/generated-text/parts/*.json", 4),
-    "inversion/pixels/0.parquet": ("inversion/pixels/*.checkpoint", 1),
+    "work/data/generated-text/0.frames.npy": ("work/data/generated-text/parts/*.json", 4),
+    "work/inversion/pixels/0.parquet": ("work/inversion/pixels/*.checkpoint", 1),
 }
 """Target -> files that its job keeps for a job that goes on after a kill, and the number of them at which it is killed."""
 LEFT_OUT = {"logs", "figures", "report.html", "duplicates.html", "invmm.html"}
@@ -181,11 +183,22 @@ def is_left_out(path: Path) -> bool:
     return bool(LEFT_OUT & set(path.parts)) or any(map(path.match, PAPER_FIGURES))
 
 
+def forget_weights(folder: Path) -> None:
+    """A run notes the file that VIDMEM_WEIGHTS named. Only its name stays, so that the run finds it by its hash again."""
+    weights = Path(os.environ.get(VARIABLE, ""))
+    for record in folder.glob("results/*/work/*.json") if weights.is_file() else ():
+        state, text = record.stat(), record.read_text()
+        if str(weights) in text:
+            record.write_text(text.replace(str(weights), weights.name))
+            os.utime(record, ns=(state.st_atime_ns, state.st_mtime_ns))
+
+
 def pack(folder: Path, parts: Iterable[str], exhibit: Path, since: float = 0) -> None:
     """Pack the files of a run that were written after a time, in seconds since 1970.
 
     Dates are kept to the nanosecond, because parameters of jobs depend on them.
     """
+    forget_weights(folder)
     files = sorted({path for part in parts for path in folder.glob(part) if path.is_file() and path.stat().st_mtime > since})
     with tarfile.open(exhibit, "w:xz", preset=9) as archive:
         for path in (path for path in files if not is_left_out(path.relative_to(folder))):
@@ -207,11 +220,22 @@ def unpack(exhibit: Path, folder: Path) -> None:
             os.utime(folder / member.name, ns=(moment := int(seconds + nanoseconds), moment), follow_symlinks=False)
 
 
+def link_weights(folder: Path, weights: Path) -> Path:
+    """Let results/weights of a folder have the network of the tests, which lies in `weights`, under both its names."""
+    (own := folder / "fetched").mkdir()
+    for name in ("sscd_int8", WEIGHTS):
+        (own / name).symlink_to(weights / "sscd_int8")
+    (folder / "results").mkdir(exist_ok=True)
+    (folder / "results/weights").unlink(missing_ok=True)
+    (folder / "results/weights").symlink_to(own)
+    return folder
+
+
 def make_audits(checkout: Path, _: Path, exhibit: Path) -> None:
     run_audit(checkout)
     pack(checkout, PACKED, exhibit)
     run_until_killed(checkout)
-    halves = ["results/museum/data/generated-text/parts/*", "results/museum/inversion/pixels/*.checkpoint"]
+    halves = ["results/museum/work/data/generated-text/parts/*", "results/museum/work/inversion/pixels/*.checkpoint"]
     pack(checkout, halves, MUSEUM / "unfinished" / exhibit.name)
 
 

@@ -13,7 +13,7 @@ import pytest
 import yaml
 
 from float_network import as_sscd
-from museum.make import LAST_RELEASE, MUSEUM, UNFINISHED, unpack
+from museum.make import LAST_RELEASE, MUSEUM, UNFINISHED, WEIGHTS, link_weights, unpack
 
 CALL = ("--configfile", "museum.yaml")
 LONG = {
@@ -22,6 +22,11 @@ LONG = {
     "fit_detectors", "convert_model", "train_model",
 }  # fmt: skip
 """Rules whose jobs take long in a large audit, and rules that these wait for."""
+
+
+@pytest.fixture
+def project(project, weights):
+    return lambda: link_weights(project(), weights)
 
 
 def opened(project: Path) -> Path:
@@ -53,9 +58,9 @@ def test_a_finished_audit_is_taken_over(project, run):
 def test_so_it_is_if_only_the_variable_has_its_weights(project, run, sscd, tmp_path):
     folder, empty_cache = opened(project()), {"XDG_CACHE_HOME": str(tmp_path)}
     (folder / "results/weights").unlink()
-    assert long_jobs(planned(run, folder, **empty_cache)) == {("fetch_weights", "results/weights/sscd_int8")}
+    assert long_jobs(planned(run, folder, **empty_cache)) == {("fetch_weights", f"results/weights/{WEIGHTS}")}
     run(folder, "--cores", "1", *CALL, "--", "fetch", **empty_cache)
-    assert (folder / "results/weights/sscd_int8").read_bytes() == sscd.read_bytes()
+    assert (folder / "results/weights" / WEIGHTS).read_bytes() == sscd.read_bytes()
     assert long_jobs(planned(run, folder, **empty_cache)) == set()
     assert [*tmp_path.rglob("sscd*")] == []
 
@@ -110,7 +115,7 @@ def test_weights_count_by_their_hash(project, run):
         subprocess.run(["cp", "-a", "-T", folder / name, other / name], check=True)
     (other / "results/weights").unlink()
     shutil.copytree(folder / "results/weights", other / "results/weights", copy_function=shutil.copyfile)
-    weights = other / "results/weights/sscd_int8"
+    weights = other / "results/weights" / WEIGHTS
     (other / "results/museum/inputs.json").unlink()
     for noted in (False, True):
         assert (other / "results/museum/inputs.json").exists() == noted
@@ -170,10 +175,10 @@ def test_what_a_killed_run_left_goes_on(project, run):
     """Four of six clips were generated, and an inversion had passed its first check."""
     folder = opened(project())
     results = folder / "results/museum"
-    for path in [*(results / "data/generated-text").glob("0.*"), *(results / "inversion/pixels").glob("0.*")]:
+    for path in [*(results / "work/data/generated-text").glob("0.*"), *(results / "work/inversion/pixels").glob("0.*")]:
         path.unlink()
     unpack(MUSEUM / f"unfinished/{LAST_RELEASE}.tar.xz", folder)
-    ended = run(folder, "--cores", "2", *CALL, "--", *(f"results/museum/work/{target}" for target in UNFINISHED))
+    ended = run(folder, "--cores", "2", *CALL, "--", *(f"results/museum/{target}" for target in UNFINISHED))
     assert ended.returncode == 0, ended.text[-3000:]
     assert "generate: 2 done" in (results / "work/logs/generate_clips/text.0.log").read_text()
     assert "anew" not in (results / "work/logs/invert_images/pixels.0.log").read_text()
@@ -182,7 +187,7 @@ def test_what_a_killed_run_left_goes_on(project, run):
 @pytest.mark.slow
 def test_a_finished_audit_keeps_its_scores(project, run):
     folder = opened(project())
-    before = pd.read_parquet(folder / "results/museum/scores/generated-text.parquet")
+    before = pd.read_parquet(folder / "results/museum/work/scores/generated-text.parquet")
     ended = run(folder, "--cores", "2", *CALL)
     assert ended.returncode == 0, ended.text[-3000:]
     after = pd.read_parquet(folder / "results/museum/work/scores/generated-text.parquet")
@@ -190,6 +195,4 @@ def test_a_finished_audit_keeps_its_scores(project, run):
     both = before.merge(after, on=keys, suffixes=("", "_now"))
     assert len(both) == len(before)
     pd.testing.assert_series_equal(both["value"], both["value_now"], check_names=False, atol=1e-6)
-    assert [path.name for path in folder.glob("results/museum/tables/*table[0-9]*")] == []
-    assert (folder / "results/museum/tables/memorization_rates.tex").is_file(), "the run had its tables in LaTeX"
     assert planned(run, folder) == set()

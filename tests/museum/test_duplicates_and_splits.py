@@ -8,8 +8,7 @@ import pytest
 
 import vidmem
 from command_calls import snakemake_call
-from forked_snakemake import command
-from museum.make import DUPLICATES, LAST_RELEASE, MUSEUM, SPLIT, releases_in, unpack, write_photograph
+from museum.make import DUPLICATES, LAST_RELEASE, MUSEUM, SPLIT, link_weights, releases_in, unpack, write_photograph
 from training_sets import contents
 
 FAST = {"descriptor": "sscd-128", "progress": False}
@@ -22,9 +21,7 @@ def opened(weights, tmp_path):
 
     def open_exhibit(kind, release):
         unpack(MUSEUM / f"{kind}/{release}.tar.xz", tmp_path)
-        (tmp_path / "results").mkdir(exist_ok=True)
-        (tmp_path / "results/weights").symlink_to(weights)
-        return tmp_path
+        return link_weights(tmp_path, weights)
 
     return open_exhibit
 
@@ -45,15 +42,6 @@ def test_a_search_for_duplicates_reads_no_video_again(opened, run):
     assert "rule read_videos:" not in planned
     forced = run(folder, *call(folder, *DUPLICATES, "-n", "--quiet", "host", "--forcerun", "read_videos")).text
     assert "rule read_videos:" in forced
-
-
-def test_the_command_of_a_run_with_a_distilled_preset_names_the_preset_to_take(opened):
-    folder = opened("splits", LAST_RELEASE)
-    before = contents(folder / RESULTS / "data"), contents(folder / "data")
-    ended = command(folder, *SPLIT[:-1], "descriptors={preset: sscd-distilled-160}")
-    assert ended.returncode != 0
-    assert "sscd-160" in ended.text.partition("Hint:")[2]
-    assert (contents(folder / RESULTS / "work/data"), contents(folder / "data")) == before
 
 
 @pytest.mark.slow

@@ -15,7 +15,7 @@ def test_it_is_resumed_with_its_scores(weights, user_cache, tmp_path, monkeypatc
     unpack(MUSEUM / f"inversions/{LAST_RELEASE}.tar.xz", tmp_path)
     results = tmp_path / "results/inverted"
     scores = pd.read_csv(results / "invmm.csv")
-    summary, model = (json.loads((results / name).read_text()) for name in ("invmm.json", "model.json"))
+    summary, model = (json.loads((results / name).read_text()) for name in ("invmm.json", "work/model.json"))
     monkeypatch.setattr("vidmem._models.download.commit_of", lambda *_: model["revision"])  # the hub may have a newer one
     monkeypatch.setattr("vidmem._cli.invert_command._quiet_libraries", lambda: None)  # other tests read their messages
     monkeypatch.setattr("vidmem._invmm.method.engine.Inverter._advance", lambda _: pytest.fail("it was inverted again"))

@@ -25,7 +25,7 @@ NO_RUNS = ("caches", "examples", "unfinished")
 KINDS = sorted({file.parent.name for file in MUSEUM.glob("*/*.tar.xz")} - {*NO_RUNS})
 EXHIBITS = [f"{kind}/{release}" for kind in KINDS for release in releases_in(kind)]
 OLDER = [exhibit for exhibit in EXHIBITS if not exhibit.endswith(LAST_RELEASE)]
-REFUSAL = "a run of vidmem 0.8.0 or later"
+REFUSAL = "a run of vidmem 0.9.0 or later"
 SAMPLES = "data/generated-text"
 
 
@@ -54,7 +54,7 @@ def test_the_door_refuses_it_also_without_its_answers(exhibit, tmp_path):
 def test_so_it_does_if_only_a_few_samples_were_finished(tmp_path):
     run = stored_run("unfinished/c2f3d33", tmp_path)
     (run / MARK).write_text("{}")
-    refused(lambda: RunFolder(run), REFUSAL, "parts")
+    refused(lambda: RunFolder(run), REFUSAL)
 
 
 @pytest.mark.parametrize("exhibit", sorted({*EXHIBITS} - {*OLDER}))
@@ -66,9 +66,18 @@ def test_a_run_of_the_last_release_passes_and_gets_the_number_of_its_format(exhi
     refused(lambda: RunFolder(run), "format 3", "update vidmem")
 
 
+@pytest.mark.parametrize("exhibit", sorted({*EXHIBITS} - {*OLDER}))
+def test_so_does_its_copy_without_hidden_files(exhibit, tmp_path):
+    run = stored_run(exhibit, tmp_path)
+    (run / MARK).unlink()
+    before = state(run)
+    RunFolder(run)
+    assert state(run) == before
+
+
 @pytest.mark.parametrize("words", [[], ["--forceall"], ["--touch"], ["--delete-all-output"], ["--no-hooks"]], ids=str)
 def test_snakemake_changes_nothing_in_it(words, project, run):
-    results = stored_run("audits/6e8024d6", folder := project())
+    results = stored_run("audits/c2e243a0", folder := project())
     before = state(results)
     ended = run(folder, "--cores", "1", "--configfile", "museum.yaml", *words, check=False)
     assert ended.returncode != 0
@@ -78,7 +87,7 @@ def test_snakemake_changes_nothing_in_it(words, project, run):
 
 
 @pytest.mark.parametrize(
-    ("exhibit", "words"), [("folders/22ea0ed", FOLDERS), ("duplicates/fb8af33a", DUPLICATES), ("inversions/6e8024d6", INVERT)]
+    ("exhibit", "words"), [("folders/22ea0ed", FOLDERS), ("duplicates/c2e243a0", DUPLICATES), ("inversions/c2e243a0", INVERT)]
 )
 def test_its_command_changes_nothing_in_it(exhibit, words, tmp_path):
     results = stored_run(exhibit, tmp_path)
@@ -137,7 +146,7 @@ NO_CORPUS = pd.DataFrame(columns=["split", "copies"])
 
 @pytest.mark.parametrize("exhibit", [exhibit for exhibit in EXHIBITS if exhibit.startswith("audits")])
 def test_the_samples_of_each_release_are_read_whole(exhibit, tmp_path):
-    samples = stored_run(exhibit, tmp_path) / SAMPLES
+    (samples,) = stored_run(exhibit, tmp_path).glob(f"**/{SAMPLES}")
     model = as_model(samples)
     assert stored_format(samples) == {"size": [32, 32], "frames": 6, "fps": 12.5}
     rows, frames = zip(*read_made("text", model, with_targets(list_made("text", model), NO_CORPUS, tmp_path)))

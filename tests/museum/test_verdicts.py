@@ -7,7 +7,7 @@ from functools import cache
 
 import pytest
 
-from museum.make import MUSEUM, releases_in
+from museum.make import LAST_RELEASE, MUSEUM, releases_in
 from refusals import refused
 from vidmem._cli.command import main
 from vidmem._records.verdict import METHOD
@@ -35,7 +35,7 @@ def released(exhibit):
 def edited(exhibit):
     """A released verdict with the digest of another processor, and its model."""
     verdict = released(exhibit)
-    verdict["provenance"] |= {"corpus_sha256": "0" * 64, "vidmem": "0.9.0", "method": METHOD}
+    verdict["provenance"] |= {"corpus_sha256": "0" * 64, "vidmem": "0.10.0", "method": METHOD}
     return verdict, *verdict["models"].values()
 
 
@@ -58,8 +58,8 @@ def values_of(part, key):
     return own + [value for one in inner for value in values_of(one, key)]
 
 
-@pytest.mark.parametrize("exhibit", WHOLE + WINDOWS)
-def test_the_key_memorised_of_each_release_is_read_as_flagged(exhibit, tmp_path):
+@pytest.mark.parametrize("exhibit", [name for name in WHOLE + WINDOWS if not name.endswith("a71a3c05")])
+def test_the_key_memorised_of_formats_1_and_2_is_read_as_flagged(exhibit, tmp_path):
     (tmp_path / "verdict.json").write_bytes(stored_text(exhibit))
     verdict = load_verdict(tmp_path / "verdict.json")
     before = [pair["memorised"] for pairs in values_of(json.loads(stored_text(exhibit)), "worst") for pair in pairs]
@@ -90,7 +90,7 @@ def test_windows_are_compared_with_a_doubt_unless_their_files_were_hashed(exhibi
 
 @pytest.mark.parametrize("release", releases_in("audits"))
 def test_the_command_takes_each_release_and_one_line_says_that_the_method_has_changed(release, tmp_path, monkeypatch, capsys):
-    for name, exhibit in (("old", release), ("new", "c2e243a0")):
+    for name, exhibit in (("old", release), ("new", LAST_RELEASE)):
         stored = json.loads(stored_text(f"audits/{exhibit}"))
         del stored["models"]["elsewhere"]
         (tmp_path / f"{name}.json").write_text(json.dumps(stored))
@@ -98,7 +98,7 @@ def test_the_command_takes_each_release_and_one_line_says_that_the_method_has_ch
     monkeypatch.setattr(sys, "argv", ["vidmem", "gate", "old.json", "new.json"])
     assert main() == 0
     advice = [line for line in capsys.readouterr().out.splitlines() if "method" in line]
-    assert [line.endswith("Audit the released model again.") for line in advice] == [True] * (release != "c2e243a0")
+    assert [line.endswith("Audit the released model again.") for line in advice] == [True] * (release != LAST_RELEASE)
 
 
 def test_two_releases_that_ran_on_different_processors_are_compared():

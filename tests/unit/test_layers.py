@@ -199,9 +199,9 @@ def test_only_families_listings_and_exhibits_are_imported_by_name(root):
 
 
 RELEASE = re.compile(
-    r"(?<![=\d.])0\.[1-8]\.0\b(?!\.)|\b(?:vidmem|release|version) 0\.\d"
+    r"(?<![=\d.])0\.[1-9]\.0\b(?!\.)|\b(?:vidmem|release|version) 0\.\d"
     r"|\b(?:earlier|older|former|first) releases?\b|\bReleases\b"
-    r"|\b(?:c2f3d33|653d54d|b8fa1d5|17c07a6|22ea0ed|4ce4cb46|7ca08d91|fb8af33a|6e8024d6|c2e243a0)"
+    r"|\b(?:c2f3d33|653d54d|b8fa1d5|17c07a6|22ea0ed|4ce4cb46|7ca08d91|fb8af33a|6e8024d6|c2e243a0|a71a3c05)"
 )
 """The version or the commit of a release, or words on what releases did. A pin such as `==0.1.0` is another package's."""
 

@@ -1,4 +1,4 @@
-"""Stored samples and inversions are replaced only on the user's order. The audits are those that 0.8.0 stored."""
+"""Stored samples and inversions are replaced only on the user's order. The audits are those of the last release."""
 
 import re
 import shlex
@@ -9,7 +9,7 @@ import pytest
 import yaml
 
 from forked_snakemake import command
-from museum.make import GENERATED, MUSEUM, unpack, write_photograph
+from museum.make import GENERATED, LAST_RELEASE, MUSEUM, link_weights, unpack, write_photograph
 from stated_facts import assert_states
 from vidmem._base.file_dates import outdate
 
@@ -21,23 +21,20 @@ REFUSAL = "would replace costly results"
 @pytest.fixture
 def generated(root, weights, tmp_path):
     """The folder of a finished `vidmem content --model model --samples 1 --steps 3 --guidance 2`."""
-    unpack(MUSEUM / "generated/c2e243a0.tar.xz", tmp_path)
+    unpack(MUSEUM / f"generated/{LAST_RELEASE}.tar.xz", tmp_path)
     shutil.copytree(root / "reference_models/text-to-image", tmp_path / "model")
-    (tmp_path / "results/weights").symlink_to(weights)
-    return tmp_path
+    return link_weights(tmp_path, weights)
 
 
 @pytest.fixture
-def audit(project):
-    unpack(MUSEUM / "audits/c2e243a0.tar.xz", folder := project())
-    return folder
+def audit(project, weights):
+    unpack(MUSEUM / f"audits/{LAST_RELEASE}.tar.xz", folder := project())
+    return link_weights(folder, weights)
 
 
 def state(folder, pattern="results/model/work/data/generated-*/*.frames.npy"):
-    """The bytes and dates of some files, whether or not a start has moved them into work/."""
-    files = [*folder.glob(pattern)] or folder.glob(pattern.replace("/work/", "/"))
-    names = {path: path.relative_to(folder).as_posix().replace("/work/", "/") for path in files}
-    found = {name: (path.read_bytes(), path.stat().st_mtime_ns) for path, name in names.items()}
+    """The bytes and dates of some files."""
+    found = {path: (path.read_bytes(), path.stat().st_mtime_ns) for path in folder.glob(pattern)}
     assert found
     return found
 
@@ -126,7 +123,7 @@ def test_an_upgrade_that_changes_a_recipe_stops_the_run(audit, run):
 @pytest.mark.slow
 def test_a_killed_run_that_had_the_order_goes_on_without_it(audit, run):
     edit(audit, "steps: 5", "steps: 2")
-    outdate(map(str, audit.glob("results/museum/data/generated-text/0.*")))  # as that run did before its first job
+    outdate(map(str, audit.glob("results/museum/work/data/generated-text/0.*")))  # as that run did before its first job
     ((before, _),) = state(audit, SAMPLES).values()
     run(audit, *CALL, "--", SAMPLES)
     assert (audit / SAMPLES).read_bytes() != before
@@ -137,8 +134,8 @@ def test_the_finished_part_of_an_interrupted_job_is_kept(audit, run):
     run(audit, *CALL, "--force", "--", SAMPLES)
     for path in (audit / SAMPLES).parent.glob("0.*"):
         path.unlink()
-    unpack(MUSEUM / "unfinished/c2e243a0.tar.xz", audit / "killed")
-    shutil.copytree(audit / "killed/results/museum/data", audit / "results/museum/work/data", dirs_exist_ok=True)
+    unpack(MUSEUM / f"unfinished/{LAST_RELEASE}.tar.xz", audit / "killed")
+    shutil.copytree(audit / "killed/results/museum/work/data", audit / "results/museum/work/data", dirs_exist_ok=True)
     before = state(audit, "results/museum/work/data/generated-text/parts/*")
     edit(audit, "steps: 5", "steps: 2")
     assert REFUSAL in run(audit, *CALL, "--", SAMPLES, check=False).text

@@ -217,7 +217,6 @@ def test_the_descriptor_has_a_second_spelling():
     scores = [vidmem.compare(*pair, progress=False, **{name: FAST}).content for name in ("descriptor", "descriptors")]
     assert scores[0] == scores[1] != vidmem.compare(*pair, progress=False).content
     refused(lambda: vidmem.compare(*pair, descriptor=FAST, descriptors=FAST), "descriptor or descriptors", "both")
-    refused(lambda: vidmem.compare(*pair, descriptors="sscd-distilled-160"), "state the descriptor sscd-160")
 
 
 @rough_flow()

@@ -1,6 +1,7 @@
 # The audit that every released state made once, see ../make.py. It lies in the folder museum/ of a checkout.
 run: museum
 sample_shards: 1
+coverage: windows
 corpora:
   small:
     frames: 6

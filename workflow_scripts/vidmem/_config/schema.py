@@ -14,7 +14,6 @@ from typing import TYPE_CHECKING, Any
 import yaml
 
 from .._base.where import ConfigKey
-from .._upgrade.removed_names import REMOVED_NAMES
 from ..errors import VidmemError
 
 if TYPE_CHECKING:
@@ -106,7 +105,7 @@ def explain_violation(error: ValidationError) -> VidmemError:
     hint = str(error.schema.get("description", "")) if isinstance(error.schema, dict) else ""
     if error.validator == "enum" and isinstance(error.instance, str):
         near = difflib.get_close_matches(error.instance, [str(value) for value in error.validator_value], n=1)
-        hint = REMOVED_NAMES.get(error.instance) or (f"did you mean {near[0]!r}?" if near else of_all_forms or hint)
+        hint = f"did you mean {near[0]!r}?" if near else of_all_forms or hint
         if isinstance(error.schema, dict) and str(error.schema.get("names")).endswith("_metrics"):
             hint += " A plugin that adds a metric must be installed in vidmem's environment."
     if (

@@ -13,7 +13,7 @@ from .checkpoints import CheckpointRow, PossibleSteps, RunVerdict
 from .coverage import Coverage, Levels, ReadAs, TrainingItems, Unusable
 from .values import Count, Kind, OverallAnswer, Positive, Priority, Sentence, Sha256, Side
 
-METHOD = 9
+METHOD = 10
 """The number of the audit's method. Raise it, once for a release, if the same samples and data can get other findings."""
 
 

@@ -3,8 +3,6 @@
 Special cases:
     * A run takes a folder that is new, that holds no file, or that is a run of vidmem already. Any other folder is refused.
     * A run in a format that cannot go on is refused, too, so that it is never overwritten. `_upgrade` decides that.
-    * The working files of a run in the former layout are moved into `work` at its next start, under its lock. A dry run
-      moves them, too, because it plans with them.
     * Training data, held-out data and samples may not lie in the folder of their own run. Where they lie around it, as with
       `--training .` or a pattern with `**`, the folders of all runs are left out.
     * A command takes the lock before it reads or writes the settings of a run. A dry run, `preflight`, `estimate` and `trial`
@@ -16,7 +14,7 @@ from __future__ import annotations
 import os
 import sys
 from collections.abc import Iterable, Mapping
-from contextlib import AbstractContextManager, ExitStack, suppress
+from contextlib import ExitStack, suppress
 from pathlib import Path
 from typing import Any, Self
 
@@ -25,11 +23,9 @@ from .._base.formats import FORMATS, check_format
 from .._base.json_objects import read_object
 from .._base.machine.file_locks import hold_locks
 from .._base.run_marks import MARK, is_run
-from .._upgrade.layout import former_entries
-from .._upgrade.moved_run import check_room_for_move, move_run
-from .._upgrade.runs import check_unnumbered_run
+from .._upgrade.runs import check_older_run
 from ..errors import VidmemError
-from .paths import RESULTS, SHARDING, WEIGHTS, WORK
+from .paths import RESULTS, WEIGHTS
 
 LOCKED = "VIDMEM_LOCKED"
 """Variable by which the command tells its Snakemake of the lock that it holds for both."""
@@ -49,38 +45,22 @@ def left_out_runs(inputs: Iterable[Path | str]) -> list[str]:
     return [f"Left out of {path}: the runs of vidmem in ./{RESULTS}." for path in around]
 
 
-def upgrade_run(root: Path, other_name: str) -> None:
-    """Bring a stored run to today's format. A folder that holds no run is left alone.
+def check_run(root: Path, other_name: str) -> None:
+    """Check that a stored run can go on. A folder that holds no run passes.
 
     Args:
         other_name: how the user chooses another folder, for hints.
 
     Raises:
-        VidmemError: the run cannot go on, another start works in it, or its files cannot be moved.
+        VidmemError: the run has an earlier or a later format.
     """
     if not _holds_run(root):
         return
     record = read_object(root / MARK)
     if "format" in record:
         check_format("run", record["format"], str(root / MARK), other_name)
-    else:
-        check_unnumbered_run(root, other_name)
-    # A copy of a run may lack the mark, which is a hidden file.
-    is_current = record["format"] == FORMATS["run"] if "format" in record else SHARDING.below(root).exists()
-    if is_current or not former_entries(root):
-        return
-    from .._base.store import save_json  # it loads NumPy, which a plan does without
-
-    with _holding_lock(root, other_name):
-        check_room_for_move(root)
-        try:
-            save_json(root / MARK, record | {"format": 1})  # first, so that a half-moved folder is still known as a run
-            move_run(root)
-            save_json(root / MARK, record | {"format": FORMATS["run"]})
-        except OSError as error:
-            hint = f"make it writable and start again, or {other_name}"
-            raise VidmemError("a run whose working files can be moved", str(error), str(root), hint) from error
-    print(f"The working files of {root} now lie in {WORK.below(root)}.", file=sys.stderr)
+    if record.get("format") != FORMATS["run"]:
+        check_older_run(root, other_name)
 
 
 def _holds_run(root: Path) -> bool:
@@ -89,13 +69,8 @@ def _holds_run(root: Path) -> bool:
     return False
 
 
-def _holding_lock(root: Path, other_name: str) -> AbstractContextManager[list[int]]:
-    lock = lock_of(root)
-    return hold_locks({lock: f"wait for it, end it, or {other_name}; if that process is gone, delete {lock}"})
-
-
 class RunFolder:
-    """The folder of one run. Opening it checks that it is ours, and upgrades it. Its lock ends with its `with` block.
+    """The folder of one run. Opening it checks that it is ours, and that it can go on. Its lock ends with its `with` block.
 
     Args:
         root: the folder, usually results/<run>.
@@ -124,7 +99,7 @@ class RunFolder:
         if not is_checked:
             self._check_inputs(inputs)
             self._check_owner()
-            upgrade_run(root, other_name)
+            check_run(root, other_name)
 
     def __enter__(self) -> Self:
         return self
@@ -136,7 +111,9 @@ class RunFolder:
         """Keep other starts out of the run, unless this is done. Raises VidmemError if one works in it."""
         if not self.needs_lock:
             return
-        self.descriptors = self._held.enter_context(_holding_lock(self.root, self.other_name))
+        lock = lock_of(self.root)
+        hint = f"wait for it, end it, or {self.other_name}; if that process is gone, delete {lock}"
+        self.descriptors = self._held.enter_context(hold_locks({lock: hint}))
         self.needs_lock = False
 
     @property

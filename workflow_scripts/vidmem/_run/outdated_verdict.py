@@ -3,15 +3,12 @@
 Special cases:
     * If `vidmem content` contradicts an earlier verdict, then the verdict, metrics, report, statement and tables of matches
       and checkpoints get the prefix `outdated-`. Run the whole audit to renew them.
-    * Tables and figures under former names get that prefix when their job is first due, and are deleted once it has finished.
-      So a file that the user puts under such a name later is left alone.
 """
 
 from __future__ import annotations
 
 import csv
 from collections import defaultdict
-from collections.abc import Iterable
 from contextlib import suppress
 from pathlib import Path
 from typing import cast
@@ -20,7 +17,6 @@ from .._records.answer import KindVerdict
 from .._records.match import CSV_COLUMNS, Match
 from .._records.values import Kind
 from .._records.verdict import ModelVerdict
-from .._upgrade.exhibits import FORMER_FILES, FORMER_RATE_TABLES
 from .._upgrade.verdicts import load_verdict
 from . import paths
 
@@ -54,30 +50,15 @@ def put_aside_if_outdated(root: Path) -> bool:
     patterns = ANSWER_FILES
     if paths.CONTENT.fits(table):
         patterns += TABLE_FILES
-        if not paths.TABLE.below(root, name="memorization_rates").exists():
-            patterns += FORMER_RATE_TABLES
     for file in _files(root, patterns):
         file.replace(_aside(file))
     return True
-
-
-def put_aside_former_files(root: Path, due: Iterable[Path | str]) -> None:
-    """Rename the tables and figures whose successors are among some files that are about to be made for the first time."""
-    coming = {*map(Path, due)}
-    for successor, former in FORMER_FILES.items():
-        if root / successor in coming and not (root / successor).exists():
-            for file in _files(root, former):
-                if not file.is_symlink():  # vidmem makes no links
-                    file.replace(_aside(file))
 
 
 def remove_outdated(root: Path) -> None:
     """Delete what was put aside, once it has been made again."""
     for file in _files(root, ANSWER_FILES + TABLE_FILES):
         _aside(file).unlink(missing_ok=True)
-    for successor, former in FORMER_FILES.items():
-        for name in former if (root / successor).exists() else ():
-            _aside(root / name).unlink(missing_ok=True)
 
 
 def _files(root: Path, patterns: tuple[str, ...]) -> list[Path]:

@@ -58,7 +58,7 @@ def stored_files(root: Path, path: RunPath) -> list[Path]:
 
 
 def former_entries(root: Path) -> list[str]:
-    """The names of the files and folders of a run that still have to move.
+    """The names of the files and folders of a run that lie where no job of today looks for them.
 
     `vidmem.invert` took any folder, such as the output of a training. There, `logs` and `models` belong to the user.
     """

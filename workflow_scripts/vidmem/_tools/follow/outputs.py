@@ -21,7 +21,7 @@ from ..._report.statement import save_verdict
 from ..._run import paths
 from ..._run.followed_files import note_followed
 from ..._run.opened import OpenRun
-from ..._run.outdated_verdict import put_aside_former_files, remove_outdated
+from ..._run.outdated_verdict import remove_outdated
 from ..._upgrade.verdicts import load_verdict
 from ..._video_paper.detection.stages import judge_detectors
 from .stopping import Stop
@@ -85,7 +85,6 @@ class Outputs:
         sources = {self.root / path.relative_to(self.working): path for path in made}
         sources[paths.REPORT.below(self.root)] = page
         sources[paths.VERDICT.below(self.root)] = paths.VERDICT.below(self.working)
-        put_aside_former_files(self.root, sources)
         for destination, source in sources.items():
             if self._published.get(destination) != state_of(source):
                 with writing(destination) as file:

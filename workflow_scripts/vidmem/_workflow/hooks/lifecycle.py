@@ -11,7 +11,7 @@ from pathlib import Path
 from ..._base.run_scratch import remove_decoded
 from ..._config.audit import FLOW_FOLLOWS
 from ..._inputs.datasets.items.guesses import save_guesses
-from ..._run.outdated_verdict import put_aside_former_files, remove_outdated
+from ..._run.outdated_verdict import remove_outdated
 from ..checks.cpu_time import check_cpu_time
 from ..checks.machine import check_gpus, check_installed
 from ..checks.models import show_loading
@@ -139,7 +139,6 @@ class Hooks:
             with refusing(UNWRITABLE):
                 run.folder.begin()
                 note_costly_jobs(run)
-                put_aside_former_files(Path(run.audit.root), (path for job in due for path in job.output))
         elif any(self._locks.place_of(path) == run.audit.root for job in due for path in job.log):
             with refusing(UNWRITABLE):
                 run.folder.note({})

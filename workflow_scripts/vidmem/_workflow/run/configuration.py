@@ -33,7 +33,7 @@ from ..._inputs.setup.user_edits import edits_of
 from ..._models.families.records import family_pipelines, official_call
 from ..._models.trainer_outputs import loose_notices, place_trainings
 from ..._run import paths
-from ..._run.door import LOCKED, NAME_OPTION, RunFolder, left_out_runs, upgrade_run
+from ..._run.door import LOCKED, NAME_OPTION, RunFolder, check_run, left_out_runs
 from ..._run.paths import RESULTS
 from ..._upgrade.caches import remove_old_frames
 from ...errors import VidmemError
@@ -129,7 +129,7 @@ def settle_config(config: Config, invocation: Invocation, home: Path) -> tuple[R
     check_schema(config, schema)
     if is_main:  # before the defaults that the run has stored are read
         with refusing(UNWRITABLE):
-            upgrade_run(RESULTS / config["run"], _other_name())
+            check_run(RESULTS / config["run"], _other_name())
     share_guesses(RESULTS / config["run"])
     share_contents(RESULTS / config["run"])
     notes.descriptor = restate_descriptor(config, is_job=not is_main)
