@@ -380,7 +380,7 @@ def _folder_rows(name: str, model: dict, inputs: Inputs) -> Iterator[tuple[str, 
 
 
 def digest_made(name: str, model: dict) -> str:
-    """Digest of what is listed, and of the files' sizes and modification times if there are at most LISTED_FILES clips.
+    """Digest of what is listed, and of the files' contents if there are at most LISTED_FILES clips.
 
     Args:
         name: name of the model; model: its keys in the configuration.
