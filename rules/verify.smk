@@ -32,6 +32,7 @@ rule verify_matches:
         corpora={name: config["corpora"][name] for name in audit.audited},
         negatives=config["calibration"]["negatives"],
         seed=config["seed"],
+        with_first_frames=[name for name in audit.from_files if "first_frames" in config["models"][name]],
         code=digest_of("verify_matches"),
     script:
         "../workflow_scripts/scores/verify_matches.py"

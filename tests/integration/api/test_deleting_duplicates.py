@@ -6,6 +6,7 @@ from skimage import data
 
 import vidmem
 from long_videos import seconds, write
+from photographs import photograph
 from sounding_videos import melody, with_tracks
 
 FAST = {"descriptor": "sscd-128", "progress": False, "cache": False}
@@ -112,3 +113,10 @@ def test_a_split_has_both_sides_of_a_conflict_on_one_side(tmp_path):
     found = vidmem.split(folder, tmp_path / "out", 0.3, **FAST)
     sides = found.items.set_index("file")["side"]
     assert sides["tea/a.png"] == sides["coffee/a.png"] != "left out"
+
+
+def test_a_class_in_the_name_of_a_file_is_not_deleted(tmp_path):
+    names = ("cat.1", "cat.2", "dog.1", "dog.2")
+    files = {f"{name}.png": Image.fromarray(photograph(number)) for number, name in enumerate(names)}
+    files |= {"dog.3.png": files["cat.1.png"], "dog.4.png": files["dog.2.png"]}
+    assert lists_of(vidmem.duplicates(filled(tmp_path, files), **FAST)) == ("dog.3.png dog.4.png", "dog.4.png")

@@ -28,7 +28,7 @@ READ_AGAIN = 32
 FEWEST_BATCHES = 8
 """Batches that are read a second time, however large they are. A smaller data set is read that often."""
 ONE_SHARE = "it may be the share of one rank"
-_LIST_ITERATORS = type(iter([])), type(iter(()))
+_LIST_ITERATORS: tuple[type, ...] = type(iter([])), type(iter(()))
 
 
 @dataclass(frozen=True)

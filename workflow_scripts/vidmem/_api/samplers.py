@@ -78,7 +78,8 @@ def _known_indices(sampler: Any) -> Sequence[int] | None:
     if _iterates_as(sampler, data.WeightedRandomSampler):
         return sampler.weights.nonzero().flatten().tolist()
     if _iterates_as(sampler, data.SubsetRandomSampler):
-        return sorted({*map(_hashable, sampler.indices)})  # type: ignore[type-var]
+        keys: set[Any] = set(map(_hashable, sampler.indices))
+        return sorted(keys)
     return None
 
 

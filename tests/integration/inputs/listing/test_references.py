@@ -98,6 +98,7 @@ def deblurring_set(ending="png", n_frames=1, name="data/dataset.json"):
         ("metadata.csv", {"input_image": "b.png", "edited_image": "a.png"}, ["b.png"]),
         ("cuts.csv", {"video": "a.png", "source_video": "b.png"}, []),
         ("masks.csv", {"image": "a.png", "target": "b.png"}, []),
+        ("masks.csv", {"file_name": "a.png", "output_mask": "b.png"}, []),
         ("pairs.csv", {"lq": "a.png", "reference": "b.png"}, []),
         ("validation.json", {"caption": "a cat", "control_video_path": "b.png"}, []),
     ],

@@ -47,6 +47,12 @@ def test_options_that_are_left_out_stay(command, options, capsys):
     assert written(f"{command} --name new") | {"run": stated["run"]} != stated
 
 
+def test_include_takes_back_the_same_pattern_of_a_stored_exclude():
+    written(f"{AUDIT} --exclude old --exclude input")
+    model = written(f"{AUDIT} --include input")["models"]["out"]
+    assert (model["include"], model["exclude"]) == (["input"], ["old"])
+
+
 def test_a_stated_value_wins_and_a_deleted_one_returns_to_its_default():
     written(f"{AUDIT} --content-threshold 0.6")
     assert written(f"{AUDIT} --content-threshold 0.7")["content"] == {"threshold": 0.7}

@@ -18,7 +18,9 @@ from .table import counted_rows
 
 SET_ASIDE_REMEDY = "If they are samples, add them with --include. If they are real data, leave them out with --exclude."
 DOUBTFUL_TRAINING_REMEDY = "If the model was trained on them, confirm it with --include. If not, leave them out with --exclude."
-FIRST_FRAME_REMEDY = "Name the folder of the given images with --first-frames, or state --first-frames none."
+FIRST_FRAME_REMEDY = (
+    "Name the folder of the given images with --first-frames, or state --first-frames none (first_frames= in Python)."
+)
 
 
 class Guess(NamedTuple):

@@ -356,6 +356,8 @@ def stated_reading(given: argparse.Namespace, side: str) -> _Keys:
 def reading_keys(folder: GivenSet, stated: _Keys, former: _Keys) -> _Keys:
     """The path of a folder, and the keys of READING: as in stated_reading, else as they were."""
     keys = {key: former.get(key) if value is None else value for key, value in stated.items()}
+    if stated.get("include") and stated.get("exclude") is None:  # else the stored pattern would silently win
+        keys["exclude"] = [pattern for pattern in keys.get("exclude") or () if pattern not in stated["include"]] or None
     return {"path": str(folder.path)} | folder.selection | {key: value for key, value in keys.items() if value is not None}
 
 

@@ -4,6 +4,7 @@ Special cases:
     * An item needs an exact copy that stays, in its own set or in the other one, with the same label and caption.
     * That copy must have all of its sidecars, too, and all that lists say of it. Caches, ids and addresses do not count.
     * Numbered folders may be shards or classes, so their numbers must be equal.
+    * Names such as `cat.12.jpg` and `dog.7.jpg` may state classes, if several kept files begin with each word.
     * A person's mark as a copy replaces these tests. But a marked leak stays if it is longer than the file of the other set.
     * An example of several parts needs all this for each part, from one kept example.
 """
@@ -11,8 +12,8 @@ Special cases:
 from __future__ import annotations
 
 import re
-from collections import defaultdict
-from collections.abc import Callable, Iterator, Mapping, Set
+from collections import Counter, defaultdict
+from collections.abc import Callable, Collection, Iterator, Mapping, Set
 from pathlib import PurePosixPath
 from typing import Any
 
@@ -24,6 +25,10 @@ from .changes import is_decided
 
 IDENTIFIER = re.compile(r"((image|video|clip)_?)?id|key|uuid|index|(.*_)?url", re.I)
 """Columns of a list in which any two rows differ, and which say nothing about the picture."""
+NAMED_CLASS = re.compile(r"([^\W\d_]+(?:[-_ ][^\W\d_]+)*)[-_. ]*\d")
+"""The words before the number in the name of a file."""
+MIN_CLASS_FILES = 2
+"""Kept files that must begin with the same words for these to be a class. Those named `copy_1` and `copy_2` are none."""
 MAX_SIDECAR_BYTES = 10**8
 """A larger sidecar is not read, and so equals no other."""
 
@@ -38,11 +43,13 @@ def lossless_items(tables: Tables, sets: Mapping[str, Examples], is_exact_copy: 
     rows = {row.id: row for row in tables.items.itertuples()}
     pairs = [*_dropped_with_kept(tables, rows)]
     annotations = _Annotations(sets, {row.id for own, kept, _ in pairs for row in (own, kept)})
+    classes = _classes_in_names(rows.values())
     standing_in = defaultdict[str, set[tuple[str, str]]](set)
     for own, kept, is_marked in pairs:
         is_confirmed = is_marked and _has_all_footage(kept, own)
         is_equal = is_exact_copy(own.id, kept.id) and _description(own) == _description(kept)
-        if is_confirmed or (is_equal and annotations.are_within(own.id, kept.id)):
+        keeps_class = classes.get(own.id) in (None, classes.get(kept.id))
+        if is_confirmed or (is_equal and keeps_class and annotations.are_within(own.id, kept.id)):
             standing_in[own.id].add((kept.set, kept.example))
 
     examples = defaultdict[str, list[str]](list)
@@ -65,6 +72,14 @@ def _dropped_with_kept(tables: Tables, rows: Mapping[str, Any]) -> Iterator[tupl
 def _has_all_footage(kept: Any, own: Any) -> bool:
     """A duplicate may be a mere excerpt. Within a set, the file that an item was dropped for is none."""
     return not own.seconds > kept.seconds + MAX_LOST_S if own.leak else own.group == kept.file
+
+
+def _classes_in_names(rows: Collection[Any]) -> dict[str, str]:
+    """Clip id -> the class that the name of its file may state; {} unless the names state several."""
+    words = {row.id: found[1].lower() for row in rows if (found := NAMED_CLASS.match(PurePosixPath(row.file).name))}
+    counts = Counter(words[row.id] for row in rows if row.keep and row.id in words)
+    classes = {word for word, count in counts.items() if count >= MIN_CLASS_FILES}
+    return {name: word for name, word in words.items() if word in classes} if len(classes) > 1 else {}
 
 
 def _description(row: Any) -> tuple[str, str, list[str]]:

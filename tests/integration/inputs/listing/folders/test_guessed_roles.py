@@ -14,7 +14,7 @@ from vidmem._inputs.setup.sides import add_keys, settle
 def save(folder, *names):
     for number, name in enumerate(names):
         if name.endswith(".npy"):
-            folder.mkdir(exist_ok=True)
+            (folder / name).parent.mkdir(parents=True, exist_ok=True)
             np.save(folder / name, view(number, 32, 32)[None])
         else:
             fill(folder, {name: view(number, 32, 32)})
@@ -43,6 +43,7 @@ def model_of(folder, **keys):
         ("anime/a.png", "real/b.png"),
         ("cat_pred.png", "cat_gt.png"),
         ("a.png", ".old/b.png"),
+        ("a.png", ".old/b.npy"),
         ("lora_gen.npy", "lora_ref.npy"),
     ],
 )
@@ -52,6 +53,11 @@ def test_what_a_guess_leaves_out_is_searched_until_an_option_settles_it(tmp_path
     assert set_aside(model_of(folder, exclude=[other])) == []
     assert set_aside(model_of(folder, include=[other])) == []
     assert len(list_made("m", model_of(folder, include=[other]))) == 2
+
+
+def test_a_file_that_is_set_aside_may_have_the_name_of_a_sample(tmp_path):
+    folder = save(tmp_path / "out", "samples/ball-0.png", "input/ball-0.png")
+    assert set_aside(model_of(folder, captions="filename")) == ["input/ball-0.png"]
 
 
 @pytest.mark.parametrize(

@@ -36,6 +36,7 @@ from ...datasets.items.roles import (
     MASK,
     NAMED_ARRAYS,
     NAMED_FILES,
+    READS_GUESSED,
     REAL_BESIDE_SAMPLES,
     REFERENCE,
     SAVED_INPUT,
@@ -53,8 +54,6 @@ from .previews import previews_among
 from .references import REFERENCES, given_columns, given_in_training
 from .tree import Tree, is_hidden, matcher
 
-READS_GUESSED = "reads_guessed"
-"""Key of a source of samples: the entries with the mark GUESSED are read. No configuration has it."""
 _USUAL = Assigned()
 
 

@@ -36,6 +36,10 @@ INPUT_WORDS = frozenset("source src input original".split())
 """Alone, these may as well name the footage from which a target was cut."""
 OUTPUT_WORDS = frozenset("output edited".split())
 TARGET_WORDS = OUTPUT_WORDS | {"target", "tgt"}
+MEDIA_WORDS = frozenset("image img video media path file name filename".split())
+"""With any further word, as in `output_mask` or `edited_from`, a column need not name what the model is to make."""
+PROBED_ROWS = 1000
+"""If a column such as `target` names no file in so many rows, it has labels, and the rest is not read."""
 LARGEST_LIST = 2**27
 """Bytes of a list up to which it is searched for references."""
 
@@ -106,7 +110,7 @@ def given_columns(names: Sequence[str]) -> list[str]:
     (['conditioning_image'], ['input_image'], [])
     """
     references = _columns_with(names, REFERENCE_WORDS)
-    if outputs := _columns_with(names, TARGET_WORDS, but=references):
+    if outputs := _output_columns(names, TARGET_WORDS):
         return references + _columns_with(names, INPUT_WORDS, but=[*references, *outputs])
     return references if _plain_columns(names) else []
 
@@ -129,12 +133,13 @@ def _read(file: str, state: tuple[int, ...], of_samples: bool, needs_references:
     with suppress(VidmemError):  # a side file of some tool
         names, read = open_list(path, reader=own_reader(path))
         files, references = _plain_columns(names), _columns_with(names, REFERENCE_WORDS)
-        outputs = _columns_with(names, OUTPUT_WORDS if of_samples else TARGET_WORDS, but=references)
+        outputs = _output_columns(names, OUTPUT_WORDS if of_samples else TARGET_WORDS)
         inputs = _columns_with(names, INPUT_WORDS, but=[*references, *outputs])
         if not (files or outputs) or (needs_references and not (references or outputs)):
             return []
         made = _columns_with(outputs, OUTPUT_WORDS)
-        examples = []
+        examples: list[Example] = []
+        may_have_references = bool(references)
         for _, row in read([*files, *references, *outputs, *inputs]):
             if any(isinstance(row.get(name), bytes | dict) for name in (*files, *outputs)):
                 return []  # a table with the images themselves
@@ -142,6 +147,9 @@ def _read(file: str, state: tuple[int, ...], of_samples: bool, needs_references:
             given = _paths_in(map(row.get, references))
             if targets := _paths_in(map(row.get, outputs)):
                 given += _paths_in(map(row.get, inputs))
+                may_have_references = True
+            if needs_references and not may_have_references and len(examples) >= PROBED_ROWS:
+                break
             if not of_samples and _paths_in(map(row.get, made)):
                 example = Example(targets, given + own)
             else:
@@ -158,17 +166,22 @@ def _plain_columns(names: Sequence[str]) -> list[str]:
     return [name for name in names if find_columns([name], [FILES])]
 
 
+def _output_columns(names: Sequence[str], words: frozenset[str]) -> list[str]:
+    """The columns whose names have one of some words, and otherwise only MEDIA_WORDS."""
+    return [name for name in _columns_with(names, words) if _words_of(name) <= words | MEDIA_WORDS]
+
+
 def _columns_with(names: Sequence[str], words: frozenset[str], but: Sequence[str] = ()) -> list[str]:
     """The columns whose names have one of some words.
 
     >>> _columns_with(["control_path_0", "refImages", "preferred", "video"], REFERENCE_WORDS)
     ['control_path_0', 'refImages']
     """
+    return [name for name in names if name not in but and _words_of(name) & words]
 
-    def words_of(name: str) -> set[str]:
-        return {word.lower().removesuffix("s") for word in re.findall(r"[A-Z]?[a-z]+|[A-Z]+", name)}
 
-    return [name for name in names if name not in but and words_of(name) & words]
+def _words_of(name: str) -> set[str]:
+    return {word.lower().removesuffix("s") for word in re.findall(r"[A-Z]?[a-z]+|[A-Z]+", name)}
 
 
 def _paths_in(cells: Iterable[object]) -> tuple[str, ...]:

@@ -26,6 +26,7 @@ from ...datasets.formats.cells import holds_media
 from ...datasets.items.guesses import Guesses
 from ...datasets.items.item import Place, is_event_file, not_read
 from ...datasets.items.places import MEMBER, part_text
+from ...datasets.items.roles import READS_GUESSED
 from ...video.files import File, check_file, open_content
 from ...video.tiff_pages import is_stack
 from .endings import rules_out_arrays
@@ -120,6 +121,7 @@ class Tree:
         packed = is_packed(path) and path.is_file()
         self.root, self.most_gb = path.parent if packed else path, source.get("max_unpacked_gb", UNPACKED_GB)
         self.included = matcher([*source.get("include", ()), *filter(is_hidden, source.get("only", ()))])
+        self._reads_hidden = bool(source.get(READS_GUESSED))
         self._members = dict[Path, tuple[Path, str]]()
         found = [Entry(path)] if packed else walk_source(source)
         if not packed and found and found[0].path == path:
@@ -142,7 +144,7 @@ class Tree:
 
     def is_hidden(self, path: Path) -> bool:
         """Whether a file is hidden, and not asked for."""
-        return is_hidden(name := self.name(path)) and not self.included(name)
+        return is_hidden(name := self.name(path)) and not self.included(name) and not self._reads_hidden
 
     def loose_files(self) -> list[Path]:
         """The files that are neither hidden nor inside an archive."""

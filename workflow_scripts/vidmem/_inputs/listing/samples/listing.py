@@ -33,10 +33,9 @@ from ...datasets.items.item import (
     readable,
 )
 from ...datasets.items.places import array_name
-from ...datasets.items.roles import GIVEN, GUESSED, REFERENCE, SECOND_FORM, SIDE_FILES
+from ...datasets.items.roles import GIVEN, GUESSED, HIDDEN_ARRAYS, READS_GUESSED, REFERENCE, SECOND_FORM, SIDE_FILES
 from ...datasets.sample_provenance import INPUT, LAST_INPUT, UNSPLIT_SHEETS
 from ..corpus import LISTED_FILES
-from ..folders.assignment import READS_GUESSED
 from ..folders.tiff_pages import as_pages
 from ..folders.tree import is_hidden, is_packed, matcher
 from ..list_root import OTHER_ROOT, PATH, root_of_list
@@ -141,11 +140,13 @@ def _given_references(made: Sequence[Made], model: dict) -> set[str]:
 def list_searched(name: str, model: dict) -> list[Made]:
     """The clips of list_made, and then the files that are set aside; see _base/set_aside.py. It raises as list_made does."""
     made = list_made(name, model)
-    if not is_folder(model) or not any(GUESSED in item.read_as for _, item in _folder_items(name, model)):
+    marks = {mark for _, item in _folder_items(name, model) for mark in item.read_as} if is_folder(model) else set()
+    if marks.isdisjoint((GUESSED, HIDDEN_ARRAYS)):
         return made
     # A listing of its own, so that these files have no part in the guesses about the samples.
     files = {one.whole_file for one in made}
-    further = [one for one in list_made(name, model | {READS_GUESSED: True}) if one.whole_file not in files]
+    listed = (one for one in list_made(name, model | {READS_GUESSED: True}) if not one.item.problem)
+    further = [one for one in listed if one.whole_file not in files]
     return made + [replace(one, item=replace(one.item, clip_id=SET_ASIDE + one.item.clip_id)) for one in further]
 
 
@@ -373,7 +374,8 @@ def _folder_rows(name: str, model: dict, inputs: Inputs) -> Iterator[tuple[str, 
         if _is_stray(place, item) or inputs.is_input(place, item):
             continue
         prompt, sample = item.caption, ""
-        numbered = re.fullmatch(r"(.+)-(\d{1,6})", prompt) if model["captions"] == "filename" else None
+        has_number = model["captions"] == "filename" and GUESSED not in item.read_as  # a sample may have the same name
+        numbered = re.fullmatch(r"(.+)-(\d{1,6})", prompt) if has_number else None
         if numbered:
             prompt, sample = numbered[1], numbered[2]
         yield item.path, dict.fromkeys(COLUMNS, "") | {"path": place, "prompt": prompt, "sample": sample}, item
