@@ -117,7 +117,7 @@ def test_an_array_beside_an_image_of_its_name_may_show_something_else(tmp_path):
     fill(tmp_path, {"a.png": view(0), "a.npy": npy_bytes(view(1)), "b.png": sheet, "b.npy": npy_bytes(latents(16))})
     found = listed(tmp_path, of_samples=True)
     assert not found["a.npy"].problem
-    assert found["b.npy"].problem.startswith(UNREAD)
+    assert all(found[f"b.npy#{number}"].problem.startswith(UNREAD) for number in range(16))
 
 
 @pytest.mark.parametrize("of_samples", [False, True])
@@ -169,6 +169,7 @@ UNREAD_FILES = {
 @pytest.mark.parametrize("name", UNREAD_FILES)
 def test_any_other_file_is_named_with_what_to_do(tmp_path, name):
     content, words = UNREAD_FILES[name]
-    (item,) = listed(fill(tmp_path, {name: content()}), of_samples=True).values()
-    assert item.problem.startswith(UNREAD)
-    assert words in item.problem
+    # A batch whose range is unknown has an item for each sample.
+    (problem,) = {item.problem for item in listed(fill(tmp_path, {name: content()}), of_samples=True).values()}
+    assert problem.startswith(UNREAD)
+    assert words in problem
