@@ -21,7 +21,7 @@ from .._inputs.datasets.items.guesses import spread
 from ..errors import VidmemError
 from .loader_parts import FILES_HINT, LONGEST, is_of_package, n_ranks, parts_of, shallow_copy, stated_length, stated_ranks
 from .python_objects import is_collection, samples_in
-from .samplers import drawn_by
+from .samplers import LIGHTNING, drawn_by
 
 READ_AGAIN = 32
 """Items that are read a second time."""
@@ -103,7 +103,8 @@ def _unwrapped(value: Any) -> Any:
     """The loader inside a progress bar, or inside the wrapper of Fabric, which only moves batches to a device."""
     if is_of_package(value, "tqdm") and is_loaded(value.iterable):
         return _unwrapped(value.iterable)
-    return getattr(value, "_dataloader", value) if is_of_package(value, "lightning", "lightning_fabric") else value
+    held = vars(value).values() if is_of_package(value, *LIGHTNING) else ()
+    return next((part for part in held if _is_of_torch(part, "DataLoader")), value)
 
 
 def _is_of_torch(value: Any, kind: str) -> bool:
@@ -172,9 +173,10 @@ def _of_stream_loader(loader: Any) -> Reading:
 
 
 def _of_stream(stream: Any, is_shared_out: bool) -> Reading:
-    if is_of_package(stream, "datasets") and getattr(stream, "_distributed", None):  # split_dataset_by_node
+    attributes = vars(stream) if is_of_package(stream, "datasets") else {}
+    if shares := [name for name, held in attributes.items() if hasattr(held, "world_size")]:  # of split_dataset_by_node
         stream, is_shared_out = shallow_copy(stream), True
-        stream._distributed = None
+        vars(stream).update(dict.fromkeys(shares))
     parts = parts_of(stream)
     doubt = ""
     if any(stated_ranks(part) > 1 for part in parts) or (n_ranks() > 1 and not is_shared_out):

@@ -16,6 +16,7 @@ from ..errors import VidmemError
 from .loader_parts import FILES_HINT, is_of_package, n_ranks, parts_of, rank_names, shallow_copy, stated_length, stated_ranks
 from .python_objects import is_collection
 
+LIGHTNING = ("lightning", "lightning_fabric", "pytorch_lightning")
 EPOCHS = 8
 """Epochs in which an unknown sampler must give the same items, so that these count as a fixed subset."""
 MOST_PASSES = 30
@@ -52,9 +53,11 @@ def drawn_by(sampler: Any, dataset: Any, has_batches: bool, name: str) -> Drawn:
     if _iterates_as(sampler, data.BatchSampler):
         inner = drawn_by(sampler.sampler, dataset, False, name)
         return inner._replace(batches=[*batched((key for (key,) in inner.batches), sampler.batch_size, strict=False)])
-    is_of_lightning = is_of_package(sampler, "lightning", "lightning_fabric", "pytorch_lightning")
-    if is_of_lightning and hasattr(getattr(sampler, "dataset", None), "_sampler"):
-        return drawn_by(sampler.dataset._sampler, dataset, has_batches, name)._replace(is_shared_out=True)
+    if isinstance(sampler, data.DistributedSampler) and is_of_package(sampler.dataset, *LIGHTNING):
+        # Its data set wraps the user's sampler, and may have a list of what that has drawn.
+        held = [part for part in vars(sampler.dataset).values() if not isinstance(part, list | None)]
+        wrapped = held[0] if len(held) == 1 else list(sampler.dataset)
+        return drawn_by(wrapped, dataset, has_batches, name)._replace(is_shared_out=True)
     if (indices := _known_indices(sampler)) is not None:
         return Drawn([(index,) for index in indices], isinstance(sampler, data.DistributedSampler))
     return _by_trial(sampler, dataset, has_batches, name)
