@@ -45,6 +45,7 @@ def _older_files(root: Path) -> Iterator[Path]:
     if () < version_of(read_object(verdict := root / "verdict.json")) < FIRST_THAT_GOES_ON:
         yield verdict
     yield from (root / name for name in former_entries(root))
+    yield from root.glob("inversions/*.checkpoint")  # a killed inversion may have left nothing else
 
 
 def _generated_sets(root: Path) -> Iterator[Path]:
