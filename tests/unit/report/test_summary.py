@@ -1,6 +1,7 @@
 """The answer in words: it comes first and fits a terminal, then the copies, then what limits the numbers."""
 
 import copy
+from types import SimpleNamespace
 
 import pytest
 
@@ -93,7 +94,7 @@ def test_the_answer_on_content_alone_refers_to_no_report_for_its_notes(monkeypat
     model = changed(n_failed=4, unusable=UNUSABLE, shared={"n": 11, "of": 18}, content={"n_scored": 80})
     monkeypatch.setattr(content_answer, "models_of", lambda _: {"model": model})
     monkeypatch.setattr(content_answer, "matches_table", lambda *_: None)
-    lines, _, _ = content_answer.content_answer(None)
+    lines, _, _ = content_answer.content_answer(SimpleNamespace(settings={"answer": {}}))
     assert sum(line.startswith("Note: ") for line in lines) > 3
     assert "verdict.json" not in "".join(lines)
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import pickle
 import random
 import sys
 from collections.abc import Iterator
@@ -11,10 +10,11 @@ from contextlib import contextmanager, nullcontext
 import numpy as np
 
 
-def random_states() -> bytes:
+def random_states() -> tuple[object, ...]:
     """A value that changes with each number that is drawn from the global generators."""
     torch = sys.modules.get("torch")
-    return pickle.dumps((random.getstate(), np.random.get_state(), torch and torch.get_rng_state().tolist()))
+    of_numpy = [np.asarray(part).tolist() for part in np.random.get_state()]
+    return random.getstate(), of_numpy, torch and torch.get_rng_state().tolist()
 
 
 @contextmanager

@@ -84,7 +84,9 @@ class Results:
         """The same results, in which the files that are set aside count as samples; see _base/set_aside.py."""
         results = copy.copy(self)
         results._with_set_aside = True
-        results._read, results._matched_sources, results._decisions = {}, {}, {}
+        results._read = {}
+        results._matched_sources = {}
+        results._decisions = {}
         results._clip_shards = {name: shards for name, shards in self._clip_shards.items() if name.startswith("corpus-")}
         return results
 
