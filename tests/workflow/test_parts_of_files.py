@@ -61,7 +61,8 @@ def test_the_episodes_of_one_file_are_split_into_lists(shots, tmp_path, monkeypa
     robot_set(tmp_path / "set", "v3.0", [{"top": shot} for shot in shots])
     split = vidmem.split("set", "data", 0.34, **FAST)
     training, held_out = (split.answer["episodes"][side]["."] for side in ("training", "held-out"))
-    assert sorted(training + held_out) in ([0, 1, 2], [1, 2, 3])
+    assert sorted(training + held_out) == [0, 1, 2, 3]
+    assert (0 in training) == (3 in training)  # they have the same frames, and both stay because their tasks differ
     assert f"--dataset.episodes=[{held_out[0]}]" in repr(split)
     assert "--dataset.root=data/dataset" in repr(split)
     shutil.rmtree("set")
