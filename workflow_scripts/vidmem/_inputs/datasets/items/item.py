@@ -18,7 +18,7 @@ from ...._base.file_faults import file_fault
 from ...._base.identity import hash_text, shard_of, slug, video_of
 from ...._base.lists.caption_text import checked_text, no_caption
 from ...._base.reasons import Code, Reason, caused_by, code_of, detail_of, joined
-from .places import EVENT, MEMBER, Episode, Row, files_of, parse_part
+from .places import ARRAY, EVENT, MEMBER, Episode, Row, files_of, parse_part
 
 USUAL_IMAGES = frozenset({".png", ".jpg", ".jpeg", ".bmp", ".webp", ".tif", ".tiff"})
 USUAL_VIDEOS = frozenset({".mp4", ".m4v", ".mov", ".mkv", ".webm", ".avi", ".gif", ".mpg", ".mpeg", ".ts", ".wmv"})
@@ -293,14 +293,21 @@ def _readable_files(item: Item) -> Iterator[str]:
     return (file for place in item.places for file in files_of(*place) if not file_fault(file))
 
 
+RANGE_RECIPE = 2
+"""Raise it when arrays in another range than 0 to 255 give other pixels, so that a stored run reads them again."""
+
+
 def file_state(item: Item) -> str:
     """The marks of the files at an item's places that can be read; '' if there is none. See mark_of.
 
     A part counts as its whole file. An image of an event file has its checksum instead, because that file keeps growing.
     """
-    if parse_part(item.place.part)[0] == EVENT:
+    kind, *values = parse_part(item.place.part)
+    if kind == EVENT:
         return "" if file_fault(item.place.file) else item.place.part
-    return " ".join(f"{size} {version}" for size, version in map(mark_of, _readable_files(item)))
+    marks = " ".join(f"{size} {version}" for size, version in map(mark_of, _readable_files(item)))
+    is_rescaled = kind == ARRAY and values[3:5] != [0, 255]
+    return f"{marks} range {RANGE_RECIPE}" if marks and is_rescaled else marks
 
 
 UNREAD = "not read, and it may hold images or videos"
