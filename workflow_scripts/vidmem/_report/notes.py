@@ -135,7 +135,7 @@ def first_frame_notes(model: ModelVerdict) -> Iterator[Note]:
     if (samples := model.get("first_frame_matches")) and model["content"].get("rule") != rests_on_guess.__name__:
         verb = "matches" if samples["n"] == 1 else "match"
         text = f"{samples['n']:,} of {some(samples['of'], 'flagged sample')} {verb} only the first frame of a training video"
-        yield Note("first_frames", EXPLAINS, dict(samples), f"{text}. The answer is the same without such samples.")
+        yield Note("first_frames", EXPLAINS, dict(samples), f"{text}. The answer does not rest on such samples.")
     if samples := model.get("without_input"):
         text = (
             f"{samples['n']:,} of {some(samples['of'], 'sample')} had no input. Beside samples with an input, these count as "

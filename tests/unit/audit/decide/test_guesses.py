@@ -22,8 +22,8 @@ def named(rows, prefix, **evidence):
     return [row | {"sample": prefix + row["sample"], "prompt_id": prefix + row["prompt_id"]} | evidence for row in rows]
 
 
-def answer_on(samples, set_aside=(), doubtful_training=(), kind="content"):
-    evidence = Evidence(kind, table(samples), table(held_out(40, kind=kind)), IntervalRule(), is_verified=kind == "content")
+def answer_on(samples, set_aside=(), doubtful_training=(), kind="content", real=()):
+    evidence = Evidence(kind, table(samples), table(real or held_out(40, kind=kind)), IntervalRule(), is_verified=kind == "content")
     with_set_aside = table([*samples, *named(set_aside, SET_ASIDE)] if set_aside else [])
     guesses = [*guesses_behind(evidence, with_set_aside, doubtful_training)]
     given = answer(evidence, Circumstances(guesses=guesses))
@@ -74,6 +74,12 @@ def test_first_frames_alone_accuse_nobody(others, evidence, word):
     given = answer_on([*others, *named(rows_of(8, high=8), "animated ", **{"only_first_frame": True} | evidence)])
     assert given.word == word
     assert ("--first-frames none" in given.grounds.remedy) == (word == INCONCLUSIVE)
+
+
+def test_other_takes_that_begin_like_a_training_video_leave_no_evidence():
+    """Without these eleven, the one sample that is left would give another answer."""
+    takes = named(rows_of(11, common=11), "take ", only_first_frame=True)
+    assert answer_on([*takes, *rows_of(1, common=1)], real=held_out(40, common=40)).word == NO_EVIDENCE
 
 
 @pytest.mark.parametrize(("rule", "n_notes"), [("rests_on_guess", 0), ("verified_copies", 1)])

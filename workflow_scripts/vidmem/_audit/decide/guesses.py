@@ -30,11 +30,13 @@ class Guess(NamedTuple):
         otherwise: the evidence if the guess is wrong.
         doubt: what is open, in a part of a sentence. It names no file, because reports are passed on.
         remedy: the options that settle it, in sentences.
+        may_hide_copies: whether it leaves files out. Any other guess can only accuse a model.
     """
 
     otherwise: Evidence
     doubt: str
     remedy: str
+    may_hide_copies: bool = False
 
 
 def guesses_behind(evidence: Evidence, with_set_aside: pd.DataFrame, doubtful_training: Collection[str]) -> Iterator[Guess]:
@@ -49,7 +51,7 @@ def guesses_behind(evidence: Evidence, with_set_aside: pd.DataFrame, doubtful_tr
         files = otherwise.samples[is_set_aside(otherwise.samples["sample"])]
         count = f"{some(len(files), 'file')} that {'was' if len(files) == 1 else 'were'} left out of the samples by name"
         doubt = f"the answer depends on {count}; {int(files['flagged'].sum()):,} of them would be flagged"
-        yield Guess(otherwise, doubt, SET_ASIDE_REMEDY)
+        yield Guess(otherwise, doubt, SET_ASIDE_REMEDY, may_hide_copies=True)
 
     counted = counted_rows(evidence.findings, evidence.kind)
     flagged = counted[counted["flagged"]]

@@ -108,11 +108,16 @@ def answer(evidence: Evidence, circumstances: Circumstances) -> Answer:
 
 
 def rests_on_guess(evidence: Evidence, circumstances: Circumstances) -> Grounds | None:
-    """The other rules would give another answer if a guess about the user's files were wrong."""
+    """The other rules would give another answer if a guess about the user's files were wrong.
+
+    If chance explains the matches although the doubtful ones count, it also explains them without these.
+    """
     without_guesses = replace(circumstances, guesses=())
     for guess in circumstances.guesses:
-        words = {answer(reading, without_guesses).word for reading in (evidence, guess.otherwise)}
-        if len(words) > 1 and words != {NO_EVIDENCE, UNDEFINED}:
+        word, otherwise = (answer(reading, without_guesses).word for reading in (evidence, guess.otherwise))
+        if word == NO_EVIDENCE and not guess.may_hide_copies:
+            continue
+        if word != otherwise and {word, otherwise} != {NO_EVIDENCE, UNDEFINED}:
             return Grounds(guess.doubt, remedy=guess.remedy)
     return None
 
