@@ -10,6 +10,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, Final, Literal, NamedTuple, get_args
 
 from .._audit.decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, WORDS
+from .._audit.decide.guesses import FIRST_FRAME_REMEDY
 from .._audit.decide.recall import Recall
 from .._audit.decide.rules import GRID_REMEDY, no_threshold, rests_on_guess, unsplit_sheets
 from .._audit.verify.grades import template_words
@@ -135,7 +136,8 @@ def first_frame_notes(model: ModelVerdict) -> Iterator[Note]:
     if (samples := model.get("first_frame_matches")) and model["content"].get("rule") != rests_on_guess.__name__:
         verb = "matches" if samples["n"] == 1 else "match"
         text = f"{samples['n']:,} of {some(samples['of'], 'flagged sample')} {verb} only the first frame of a training video"
-        yield Note("first_frames", EXPLAINS, dict(samples), f"{text}. The answer does not rest on such samples.")
+        text += f", which the model may have been given. {FIRST_FRAME_REMEDY}"
+        yield Note("first_frames", EXPLAINS, dict(samples), text)
     if samples := model.get("without_input"):
         text = (
             f"{samples['n']:,} of {some(samples['of'], 'sample')} had no input. Beside samples with an input, these count as "

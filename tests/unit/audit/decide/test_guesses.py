@@ -23,7 +23,9 @@ def named(rows, prefix, **evidence):
 
 
 def answer_on(samples, set_aside=(), doubtful_training=(), kind="content", real=()):
-    evidence = Evidence(kind, table(samples), table(real or held_out(40, kind=kind)), IntervalRule(), is_verified=kind == "content")
+    evidence = Evidence(
+        kind, table(samples), table(real or held_out(40, kind=kind)), IntervalRule(), is_verified=kind == "content"
+    )
     with_set_aside = table([*samples, *named(set_aside, SET_ASIDE)] if set_aside else [])
     guesses = [*guesses_behind(evidence, with_set_aside, doubtful_training)]
     given = answer(evidence, Circumstances(guesses=guesses))
@@ -76,10 +78,13 @@ def test_first_frames_alone_accuse_nobody(others, evidence, word):
     assert ("--first-frames none" in given.grounds.remedy) == (word == INCONCLUSIVE)
 
 
-def test_other_takes_that_begin_like_a_training_video_leave_no_evidence():
-    """Without these eleven, the one sample that is left would give another answer."""
-    takes = named(rows_of(11, common=11), "take ", only_first_frame=True)
-    assert answer_on([*takes, *rows_of(1, common=1)], real=held_out(40, common=40)).word == NO_EVIDENCE
+@pytest.mark.parametrize(("n_others", "evidence", "word"), [(1, "common", NO_EVIDENCE), (0, "untested", INCONCLUSIVE)])
+def test_takes_that_begin_like_a_training_video_keep_an_answer_that_accuses_nobody(n_others, evidence, word):
+    """Without these eleven, too few samples are left for that answer. The gate would refuse one that rests on a guess."""
+    takes = named(rows_of(11, **{evidence: 11}), "take ", only_first_frame=True)
+    given = answer_on([*takes, *rows_of(n_others, common=n_others)], real=held_out(40, common=40))
+    assert given.word == word
+    assert given.rule != "rests_on_guess"
 
 
 @pytest.mark.parametrize(("rule", "n_notes"), [("rests_on_guess", 0), ("verified_copies", 1)])
