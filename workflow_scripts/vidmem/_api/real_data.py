@@ -56,8 +56,8 @@ def _loaded_items(reading: Reading, folder: Path, is_searched: bool) -> dict[str
     def is_random(so_far: StreamItems) -> bool:
         if reading.again is None:
             return random_states() != states
-        with _read_again(reading, folder, so_far.count) as again:
-            return not so_far.are_given_again(identity_of(item.file, scratch) for item, scratch in again)
+        with _read_again(reading, folder) as again:
+            return any(identity_of(item.file, scratch) not in so_far.distinct for item, scratch in again)
 
     items = StreamItems(reading, folder, is_random)
     files = {}
@@ -72,7 +72,7 @@ def _loaded_items(reading: Reading, folder: Path, is_searched: bool) -> dict[str
 
 
 @contextmanager
-def _read_again(reading: Reading, folder: Path, count: int = READ_AGAIN) -> Iterator[Iterator[tuple[Stored, Path]]]:
+def _read_again(reading: Reading, folder: Path) -> Iterator[Iterator[tuple[Stored, Path]]]:
     """The items of a second read, each with the folder that holds it for the block. The first read gave their notices."""
     with (
         tempfile.TemporaryDirectory(dir=folder.parent, ignore_cleanup_errors=True) as scratch,
@@ -80,7 +80,7 @@ def _read_again(reading: Reading, folder: Path, count: int = READ_AGAIN) -> Iter
     ):
         (own := Path(scratch, folder.name)).mkdir()
         with closing(stored_items(reading.again, own)) as items:
-            yield ((item, own) for item in islice(items, count if reading.positions is None else None))
+            yield ((item, own) for item in islice(items, READ_AGAIN if reading.positions is None else None))
 
 
 def _doubt_at_second_read(

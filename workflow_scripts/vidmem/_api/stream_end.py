@@ -1,16 +1,19 @@
-"""Notice while a loader is read that it will not end. Nothing proves that, so a finite stream is given much room."""
+"""Notice while a loader is read that it will not end. Nothing proves that, so a finite stream is given much room.
+
+A long shuffled stream is refused, too. By their hashes, its items look like those of an endless one that changes only some.
+"""
 
 from __future__ import annotations
 
 import hashlib
 import shutil
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from pathlib import Path
 
 from ..errors import VidmemError
 from .array_files import needing_room
 from .loader_parts import FILES_HINT
-from .loaders import READ_AGAIN, Reading
+from .loaders import Reading
 
 PATIENCE = 5000
 """Items that any stream may give."""
@@ -31,7 +34,6 @@ class StreamItems:
 
     Attributes:
         distinct: identity -> the first file that has it.
-        count: the number of items, with the repeated ones.
     """
 
     def __init__(self, reading: Reading, folder: Path, is_random: Callable[[StreamItems], bool]) -> None:
@@ -40,7 +42,7 @@ class StreamItems:
         self._is_random = is_random
         self.distinct: dict[bytes | Path, Path] = {}
         self._repeats: list[tuple[Path, Path]] = []
-        self.count = 0
+        self._count = 0
         self._count_at_last_new = 0
         self._room = max(LEAST_ROOM, shutil.disk_usage(folder).free // 2)
 
@@ -48,10 +50,10 @@ class StreamItems:
         """Take the file of the next item. Raises VidmemError if the stream seems endless."""
         is_stored = file.parent == self._folder
         identity = identity_of(file, self._folder)
-        self.count += 1
+        self._count += 1
         if identity not in self.distinct:
             self.distinct[identity] = file
-            self._count_at_last_new = self.count
+            self._count_at_last_new = self._count
             self._room -= file.stat().st_size if is_stored else 0
         elif is_stored:
             file.unlink()
@@ -60,31 +62,17 @@ class StreamItems:
             hint = FILES_HINT if self._reading.length else f"{FILES_HINT}; if it does end, give it a __len__"
             raise VidmemError("real data that ends", f"a loader that seems endless: {sign}", self._folder.name, hint)
 
-    def are_given_again(self, second_pass: Iterable[bytes | Path]) -> bool:
-        """Whether the identities of another pass show that the stream has fixed items, which it may shuffle.
-
-        Random draws meet again, too. But two passes of them share only about twice as many items as one pass repeats.
-        """
-        by_chance = 4 * (self.count - len(self.distinct))
-        n_known = n_new = 0
-        for identity in second_pass:
-            n_known += identity in self.distinct
-            n_new += identity not in self.distinct
-            if n_known >= READ_AGAIN + (by_chance if n_new else 0):
-                return True
-        return not n_new
-
     def _sign_of_no_end(self, is_stored: bool) -> str:
-        is_overdue = not self._reading.ends and self.count > self._reading.length
-        only_repeats = self.count > max(PATIENCE, MOST_PASSES * len(self.distinct), 2 * self._count_at_last_new)
+        is_overdue = not self._reading.ends and self._count > self._reading.length
+        only_repeats = self._count > max(PATIENCE, MOST_PASSES * len(self.distinct), 2 * self._count_at_last_new)
         if only_repeats and (is_overdue or self._reading.length > TRUSTED_LENGTH):
-            return f"its first {self.count:,} items repeat the same {len(self.distinct):,}"
+            return f"its first {self._count:,} items repeat the same {len(self.distinct):,}"
         if not is_overdue:
             return ""
         if self._room < 0:
-            return f"its first {self.count:,} items take half of the room in TMPDIR"
-        if self.count == max(PATIENCE, self._reading.length) + 1 and is_stored and self._is_random(self):
-            return f"it draws its items at random, and has given {self.count:,} so far"
+            return f"its first {self._count:,} items take half of the room in TMPDIR"
+        if self._count == max(PATIENCE, self._reading.length) + 1 and is_stored and self._is_random(self):
+            return f"it draws its items at random, and has given {self._count:,} so far"
         return ""
 
     @needing_room()
