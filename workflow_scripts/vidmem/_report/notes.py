@@ -132,7 +132,7 @@ def _not_compared(model: ModelVerdict) -> Iterator[Note]:
 
 
 def first_frame_notes(model: ModelVerdict) -> Iterator[Note]:
-    """Samples that may have been given a frame, if the answer holds without them; and those that were given none."""
+    """Samples that may have been given a frame, unless the answer names them; and those that were given none."""
     if (samples := model.get("first_frame_matches")) and model["content"].get("rule") != rests_on_guess.__name__:
         verb = "matches" if samples["n"] == 1 else "match"
         text = f"{samples['n']:,} of {some(samples['of'], 'flagged sample')} {verb} only the first frame of a training video"

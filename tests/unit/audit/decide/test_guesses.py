@@ -97,3 +97,22 @@ def test_a_note_says_that_samples_beside_those_with_an_input_are_not_ranked(star
     findings = findings_from(row | {"started_from": start} for row, start in zip(rows_of(2, flagged=2), starts))
     notes = first_frame_notes({"without_input": without_input(findings)})
     assert [note.numbers for note in notes] == [{"n": 1, "of": 2}] * n_notes
+
+
+def test_doubtful_samples_hide_no_memorized_ones_by_their_number():
+    def above_real_items(rows):
+        return findings_from(row | {"memorized_from": 0.8} for row in rows)
+
+    samples = [*rows_of(10, high=3, common=7), *named(rows_of(50, common=50), "take ", only_first_frame=True)]
+    findings, real = above_real_items(samples), above_real_items(held_out(40, common=40))
+    evidence = Evidence("content", findings, real, IntervalRule(), is_verified=True)
+    assert answer(evidence, Circumstances()).word == NO_EVIDENCE
+    assert answer(evidence, Circumstances(guesses=[*guesses_behind(evidence, table([]), ())])).rule == "rests_on_guess"
+
+
+def test_two_guesses_together_accuse_nobody():
+    animated = [row | {"source": f"video {row['source']}"} for row in rows_of(8, high=8)]
+    given = answer_on([*rows_of(10, copy=1), *named(animated, "animated ", only_first_frame=True)], doubtful_training={"t0"})
+    assert given.word == INCONCLUSIVE
+    assert "--exclude" in given.grounds.remedy
+    assert "--first-frames" in given.grounds.remedy

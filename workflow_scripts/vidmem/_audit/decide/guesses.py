@@ -30,13 +30,13 @@ class Guess(NamedTuple):
         otherwise: the evidence if the guess is wrong.
         doubt: what is open, in a part of a sentence. It names no file, because reports are passed on.
         remedy: the options that settle it, in sentences.
-        may_hide_copies: whether it leaves files out. Any other guess can only accuse a model.
+        adds_samples: whether `otherwise` has more samples than the audit counts. If not, it has fewer.
     """
 
     otherwise: Evidence
     doubt: str
     remedy: str
-    may_hide_copies: bool = False
+    adds_samples: bool = False
 
 
 def guesses_behind(evidence: Evidence, with_set_aside: pd.DataFrame, doubtful_training: Collection[str]) -> Iterator[Guess]:
@@ -51,19 +51,24 @@ def guesses_behind(evidence: Evidence, with_set_aside: pd.DataFrame, doubtful_tr
         files = otherwise.samples[is_set_aside(otherwise.samples["sample"])]
         count = f"{some(len(files), 'file')} that {'was' if len(files) == 1 else 'were'} left out of the samples by name"
         doubt = f"the answer depends on {count}; {int(files['flagged'].sum()):,} of them would be flagged"
-        yield Guess(otherwise, doubt, SET_ASIDE_REMEDY, may_hide_copies=True)
+        yield Guess(otherwise, doubt, SET_ASIDE_REMEDY, adds_samples=True)
 
     counted = counted_rows(evidence.findings, evidence.kind)
     flagged = counted[counted["flagged"]]
     sources = ({source, *duplicates.split()} for source, duplicates in zip(flagged["source"], flagged["duplicates"]))
-    if samples := [sample for sample, own in zip(flagged["sample"], sources) if own.issubset(doubtful_training)]:
-        doubt = f"{_matching(samples, counted)} only training files that are named like samples or test data"
-        yield Guess(_without(evidence, samples), doubt, DOUBTFUL_TRAINING_REMEDY)
-
+    of_names = [sample for sample, own in zip(flagged["sample"], sources) if own.issubset(doubtful_training)]
     # A single frame has no motion, so a match by motion goes beyond it.
-    if evidence.kind != "motion" and (samples := first_frame_samples(evidence.findings)):
-        doubt = f"{_matching(samples, counted)} only the first frame of a training video, which the model may have been given"
-        yield Guess(_without(evidence, samples), doubt, FIRST_FRAME_REMEDY)
+    of_frames = [] if evidence.kind == "motion" else first_frame_samples(evidence.findings)
+    names = "training files that are named like samples or test data"
+    frames = "the first frame of a training video, which the model may have been given"
+    doubtful = [(of_names, names, DOUBTFUL_TRAINING_REMEDY), (of_frames, frames, FIRST_FRAME_REMEDY)]
+    if of_names and of_frames:  # each kind alone may suffice for an accusation
+        doubtful.append(
+            ([*{*of_names, *of_frames}], f"{names}, or {frames}", f"{DOUBTFUL_TRAINING_REMEDY} {FIRST_FRAME_REMEDY}")
+        )
+    for samples, matched, remedy in doubtful:
+        if samples:
+            yield Guess(_without(evidence, samples), f"{_matching(samples, counted)} only {matched}", remedy)
 
 
 def first_frame_samples(findings: pd.DataFrame) -> list[str]:

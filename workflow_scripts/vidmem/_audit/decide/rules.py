@@ -110,12 +110,12 @@ def answer(evidence: Evidence, circumstances: Circumstances) -> Answer:
 def rests_on_guess(evidence: Evidence, circumstances: Circumstances) -> Grounds | None:
     """The other rules would give another answer if a guess about the user's files were wrong.
 
-    A guess that can only accuse a model matters only if the model is accused.
+    Without its doubtful samples, an audit may have too few for any answer. That matters only if one answer is memorized.
     """
     without_guesses = replace(circumstances, guesses=())
     for guess in circumstances.guesses:
         word, otherwise = (answer(reading, without_guesses).word for reading in (evidence, guess.otherwise))
-        if word != REPLAYS and not guess.may_hide_copies:
+        if not guess.adds_samples and REPLAYS not in (word, otherwise):
             continue
         if word != otherwise and {word, otherwise} != {NO_EVIDENCE, UNDEFINED}:
             return Grounds(guess.doubt, remedy=guess.remedy)
