@@ -79,7 +79,8 @@ def _stated(name: SampleName) -> dict[str, Any]:
 
 def _found(findings: pd.DataFrame, clips: pd.DataFrame) -> pd.DataFrame:
     # A frame that the model may have been given rules out no checkpoint.
-    findings = findings.assign(memorized=findings["memorized"] & ~findings["sample"].isin(first_frame_samples(findings)))
+    counts = ~findings["sample"].isin(first_frame_samples(findings))
+    findings = findings.assign(memorized=findings["memorized"] & counts, verified=findings["verified"] & counts)
     pairs = findings[findings["kind"] == "content"]
     rows = counted_rows(findings, "content").set_index("sample")
     clips = clips.set_index("clip_id").loc[rows.index]

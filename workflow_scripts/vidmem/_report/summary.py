@@ -272,6 +272,8 @@ def _is_warning(note: Note, models: Sequence[ModelVerdict]) -> bool:
         return NO_EVIDENCE in answers or (len(models) == 1 and answers != [UNDEFINED])  # a table counts "moving samples"
     if note.kind in ("held_out_takes", "real_copies", "common_scenes"):
         return any(model["content"]["answer"] != REPLAYS for model in models)
+    if note.kind == "first_frames":
+        return any(model["content"]["answer"] != NO_EVIDENCE for model in models)
     if note.kind == "regularization":
         return note.numbers["n"] > 0
     return note.priority == NOT_COMPARED or (note.priority < DETAIL and note.kind in _WARNINGS)

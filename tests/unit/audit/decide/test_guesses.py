@@ -68,6 +68,7 @@ def test_copies_of_doubtful_training_files_alone_accuse_nobody(doubtful, duplica
         (rows_of(10), {}, INCONCLUSIVE),
         (rows_of(10, copy=1), {}, REPLAYS),
         (rows_of(10, high=8), {}, REPLAYS),
+        ([], {"pixels_show_copy": True}, INCONCLUSIVE),
         ([], {"decision": "copy"}, REPLAYS),
         ([], {"only_first_frame": False}, REPLAYS),
     ],

@@ -37,8 +37,9 @@ def is_marked(sample, source=SOURCE, **finding):
     ],
     ids=["zoom", "frozen", "cropped", "pan"],
 )
-def test_whatever_a_camera_makes_of_the_first_frame_is_marked(sample):
-    assert is_marked(sample)
+@pytest.mark.parametrize("verified", [False, True])
+def test_whatever_a_camera_makes_of_the_first_frame_is_marked(sample, verified):
+    assert is_marked(sample, verified=verified)
 
 
 def test_a_sample_that_goes_on_as_the_video_does_is_not_marked():
@@ -50,8 +51,10 @@ def test_a_later_frame_is_not_taken_for_the_first():
     assert not is_marked(zoomed(SOURCE[8]), reference_frame=8)
 
 
-def test_images_and_verified_copies_are_not_marked():
+def test_images_and_copies_of_a_pan_or_of_a_still_video_are_not_marked():
     assert not is_marked(SOURCE[:1])
     assert not is_marked(zoomed(SOURCE[0]), SOURCE[:1])
     camera_only = np.stack(pan(0, 12))
     assert not is_marked(camera_only, camera_only, verified=True)
+    assert not is_marked(camera_only[[0, 0, 1, 1, 2, 2, 3, 3]], camera_only, verified=True)
+    assert not is_marked(SOURCE[[0] * 12], SOURCE[[0] * 12], verified=True)

@@ -13,6 +13,7 @@ import pandas as pd
 
 from ..._base.set_aside import is_set_aside
 from ..._base.text import some
+from ..verify.grades import COPY
 from .evidence import Evidence
 from .table import counted_rows
 
@@ -74,9 +75,8 @@ def guesses_behind(evidence: Evidence, with_set_aside: pd.DataFrame, doubtful_tr
 def first_frame_samples(findings: pd.DataFrame) -> list[str]:
     """The flagged samples without a known input that match only the first frame of a training video."""
     rows = counted_rows(findings, "content")
-    return rows.loc[
-        rows["flagged"] & rows["only_first_frame"] & ~rows["verified"] & (rows["started_from"] == ""), "sample"
-    ].tolist()
+    is_open = (rows["decision"] != COPY) & (rows["started_from"] == "")
+    return rows.loc[rows["flagged"] & rows["only_first_frame"] & is_open, "sample"].tolist()
 
 
 def _without(evidence: Evidence, samples: Collection[str]) -> Evidence:

@@ -6,7 +6,7 @@ import json
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from functools import cached_property, partial
-from itertools import product
+from itertools import compress, product
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -36,6 +36,9 @@ KEPT_SIDE = 2 * SIDE
 """Most pixels of a side at which frames are held, so that a crop of them is still sharp."""
 MAX_START_DISTANCE = 1.5
 """A sample starts at a later frame of a video if the first frame is so many times further from it, by 1 - likeness."""
+
+MIN_DEPARTURE = 0.01
+"""A frame has moved on from the first one if 1 - likeness exceeds this, and four times the sample's own error."""
 
 
 class Origin(NamedTuple):
@@ -210,6 +213,29 @@ def score_beyond_first_frame(video: Recording, real: Recording, matching: int) -
     if start.view.likeness < SAME_VIEW and 1 - start.view.likeness > MAX_START_DISTANCE * (1 - closest.view.likeness):
         return None
     return sample._beyond(real, start)
+
+
+def stays_at_first_frame(video: Recording, real: Recording) -> bool:
+    """Whether a sample starts with the first frame of a real video, and none of its frames follows when that video moves on.
+
+    The score beyond the first frame cannot tell, because it is also low for an exact copy of a pan.
+    """
+    if min(video.frames, real.frames) < 2:
+        return False
+    view = find_view(*(_read(one, 0, 1, fitted=False)[0] for one in (video, real)))
+    if view.likeness < MIN_LIKENESS:
+        return False
+    shared = WHOLE.overlap(view.box)
+    frames = small(_read(video, 0, COMPARED, fitted=False), shared)
+    first, *later = small(_read(real, 0, COMPARED, fitted=False), shared.within(view.box))
+    least = max(MIN_DEPARTURE, 4 * (1 - likeness(frames[0], first)))
+    has_moved = [1 - likeness(frame, first) > least for frame in later]
+    if not any(has_moved[: round((len(frames) - 1) * real.fps / video.fps)]):
+        return False
+    moved = [*compress(later, has_moved)]
+    return not any(
+        1 - likeness(frame, truth) < (1 - likeness(frame, first)) / 2 for frame, truth in product(frames[::-1], moved)
+    )
 
 
 def _with_input(video: Recording, path: str, corpus: Mapping[str, Any], is_backwards: bool) -> ConditionedSample:

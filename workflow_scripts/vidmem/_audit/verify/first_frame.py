@@ -11,7 +11,7 @@ import pandas as pd
 
 from ..._inputs.datasets.recording import Recordings
 from ...errors import ClipError, VidmemError
-from ..search.conditioned_sample import score_beyond_first_frame
+from ..search.conditioned_sample import COMPARED, score_beyond_first_frame, stays_at_first_frame
 from ..search.given_frames import BEYOND
 from .footage import Footage
 
@@ -19,10 +19,11 @@ from .footage import Footage
 def with_first_frames(tests: pd.DataFrame, samples: Recordings, corpus: Recordings) -> pd.DataFrame:
     """The verifier's table of some samples, with the column `only_first_frame` filled in.
 
-    A verified copy is not examined. It has the events or the frames of its source, and so more than the first frame.
+    A frozen or zoomed first frame can verify as a still. A sample with any other verified copy is not marked.
     """
     has_copy = tests["query"].isin(tests.loc[tests["verified"], "query"])
-    examined = tests[tests["tested"] & tests["counted"] & ~has_copy].to_dict("index")
+    is_early = tests[["query_frame", "reference_frame"]].max(axis=1) < COMPARED
+    examined = tests[(tests["verified"] & is_early) | (tests["tested"] & tests["counted"] & ~has_copy)].to_dict("index")
     footage = Footage(samples, corpus)
     if examined:
         footage.prefetch(examined.values())
@@ -30,6 +31,9 @@ def with_first_frames(tests: pd.DataFrame, samples: Recordings, corpus: Recordin
     for place, test in examined.items():
         with suppress(ClipError, VidmemError):  # the file was lost after its test, and the pair counts as it did then
             sample, source = (footage.recording(side, test[side]) for side in ("query", "reference"))
+            if test["verified"] and not stays_at_first_frame(sample, source):
+                continue
             score = score_beyond_first_frame(sample, source, test["reference_frame"])
             only_first_frame[place] = score is not None and score < BEYOND
-    return tests.assign(only_first_frame=only_first_frame)
+    has_further_copy = tests["query"].isin(tests.loc[tests["verified"] & ~only_first_frame, "query"])
+    return tests.assign(only_first_frame=only_first_frame & ~has_further_copy)
