@@ -108,7 +108,7 @@ def deletion_lines(items: pd.DataFrame) -> list[str]:
     if not remaining:
         return []
     return [
-        f"Not in delete.txt, which takes only exact copies and marked pairs: {remaining}. A clean copy or a split has none.",
+        f"Not in delete.txt, which takes only exact copies and marked pairs: {remaining}. keep-all.txt leaves these out.",
         *examples([short_name(file, 50) for file in left.sort_values("leak", ascending=False, kind="stable")["file"]]),
     ]
 

@@ -3,8 +3,8 @@
 Standard library only, except for Parquet and workbooks.
 
 Special cases:
-    * A column names references if it has a word such as `reference`, `ref`, `control` or `conditioning`, and the list has a
-      column of targets such as `video`, `image`, `media_path` or `file_name`. A cell may have several paths.
+    * A column names references if it has a word such as `reference`, `ref`, `control` or `conditioning`. The list must also
+      have a column of targets, such as `video`, `image`, `media_path` or `file_name`. A cell may have several paths.
     * `source`, `input` and `original` count only beside `target`, `output` or `edited`. In training data, `file_name` and
       `image` count beside the last two, as in the example of Flux Kontext.
     * In a Parquet file with the images themselves, such a column is no training data. No sample is compared with it.
