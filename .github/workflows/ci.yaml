@@ -28,7 +28,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        group: [audit, recovery, models, cluster, commands, versions, example]
+        group: [audit, recovery, models, inversion, cluster, commands, versions, example]
     env:
       CI_GROUP: ${{ matrix.group }}
       VERSIONS: ${{ github.event_name == 'schedule' && 'newest' || '' }}
