@@ -48,8 +48,9 @@ def test_animated_first_frames_are_inconclusive_until_the_user_says_that_none_we
         if number < 2:
             zoom = [cv2.resize(frames[0, step : 128 - step, step : 128 - step], (128, 128)) for step in range(12)]
             write(tmp_path / f"out/{'xy'[number]}.mp4", np.stack(zoom), 8)
-    _, content = scan(tmp_path)
-    assert (content["answer"], content["rule"]) == ("inconclusive", "rests_on_guess")
-    _, content = scan(tmp_path, first_frames="none")
-    assert content["rule"] != "rests_on_guess"
+    result, content = scan(tmp_path)
+    assert content["answer"] == "inconclusive"
+    assert "--first-frames none" in " ".join(str(result).split())
+    result, content = scan(tmp_path, first_frames="none")
+    assert "--first-frames" not in str(result)
     assert content["memorized"]["count"] == 2

@@ -22,7 +22,8 @@ def with_first_frames(tests: pd.DataFrame, samples: Recordings, corpus: Recordin
     A frozen or zoomed first frame can verify as a still. A sample with any other verified copy is not marked.
     """
     has_copy = tests["query"].isin(tests.loc[tests["verified"], "query"])
-    is_early = tests[["query_frame", "reference_frame"]].max(axis=1) < COMPARED
+    # A copy that matches a later frame best shows what follows. It need not be decoded again.
+    is_early = (tests["reference_frame"] <= 1) & (tests["query_frame"] < COMPARED)
     examined = tests[(tests["verified"] & is_early) | (tests["tested"] & tests["counted"] & ~has_copy)].to_dict("index")
     footage = Footage(samples, corpus)
     if examined:
