@@ -42,6 +42,12 @@ def test_whatever_a_camera_makes_of_the_first_frame_is_marked(sample, verified):
     assert is_marked(sample, verified=verified)
 
 
+def test_a_frozen_first_frame_is_marked_if_the_video_stands_still_at_first():
+    source = SOURCE[[0] * 4 + [*range(len(SOURCE))]]
+    assert is_marked(SOURCE[[0] * 12], source, verified=True, reference_frame=3)
+    assert not is_marked(source[:12], source, verified=True, reference_frame=3)
+
+
 def test_a_sample_that_goes_on_as_the_video_does_is_not_marked():
     noise = np.random.default_rng(0).normal(0, 4, SOURCE[:12].shape)
     assert not is_marked(np.uint8(np.clip(SOURCE[:12] + noise, 0, 255)))

@@ -6,10 +6,12 @@ An image-to-video model that was given this frame makes such samples, whatever i
 from __future__ import annotations
 
 from contextlib import suppress
+from functools import partial
 
 import pandas as pd
 
-from ..._inputs.datasets.recording import Recordings
+from ..._base.cache import Entry
+from ..._inputs.datasets.recording import Recording, Recordings
 from ...errors import ClipError, VidmemError
 from ..search.conditioned_sample import COMPARED, score_beyond_first_frame, stays_at_first_frame
 from ..search.given_frames import BEYOND
@@ -22,8 +24,7 @@ def with_first_frames(tests: pd.DataFrame, samples: Recordings, corpus: Recordin
     A frozen or zoomed first frame can verify as a still. A sample with any other verified copy is not marked.
     """
     has_copy = tests["query"].isin(tests.loc[tests["verified"], "query"])
-    # A copy that matches a later frame best shows what follows. It need not be decoded again.
-    is_early = (tests["reference_frame"] <= 1) & (tests["query_frame"] < COMPARED)
+    is_early = tests[["query_frame", "reference_frame"]].max(axis=1) < COMPARED
     examined = tests[(tests["verified"] & is_early) | (tests["tested"] & tests["counted"] & ~has_copy)].to_dict("index")
     footage = Footage(samples, corpus)
     if examined:
@@ -32,9 +33,15 @@ def with_first_frames(tests: pd.DataFrame, samples: Recordings, corpus: Recordin
     for place, test in examined.items():
         with suppress(ClipError, VidmemError):  # the file was lost after its test, and the pair counts as it did then
             sample, source = (footage.recording(side, test[side]) for side in ("query", "reference"))
-            if test["verified"] and not stays_at_first_frame(sample, source):
-                continue
-            score = score_beyond_first_frame(sample, source, test["reference_frame"])
-            only_first_frame[place] = score is not None and score < BEYOND
+            finding = int(test["reference_frame"]), bool(test["verified"])
+            entry = Entry(sample.key, source.key, "only first frame", finding)
+            only_first_frame[place] = entry.get(partial(_lacks_what_follows, sample, source, *finding))
     has_further_copy = tests["query"].isin(tests.loc[tests["verified"] & ~only_first_frame, "query"])
     return tests.assign(only_first_frame=only_first_frame & ~has_further_copy)
+
+
+def _lacks_what_follows(sample: Recording, source: Recording, matching: int, is_verified: bool) -> bool:
+    if is_verified and not stays_at_first_frame(sample, source):
+        return False
+    score = score_beyond_first_frame(sample, source, matching)
+    return score is not None and bool(score < BEYOND)
